@@ -65,11 +65,6 @@ final class Followers {
         return highWater;
     }
 
-    /** Whether a sibling has all up to this number in its journal. */
-    boolean has(NodeId who, long seq) {
-        return having.getOrDefault(who, 0L) >= seq;
-    }
-
     /** Whether a sibling is there. */
     boolean hasSiblings() {
         return !siblings.isEmpty();

@@ -128,7 +128,6 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     private long publishedSeq = -1;
     private long unsavedBytes;
     private boolean isRecovered;
-    private boolean isLeaving;
 
     /** A replica of a partition, which restarts with back-off when its journal fails. */
     public static Behavior<Command> create(int partition, ReplicaSettings settings, ReplicaPorts ports) {
@@ -220,7 +219,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
 
     private Effect<Event, PartitionState> onDrain(PartitionState state) {
         presence.inbox().exchanges().forEach(exchange -> replicator.on(exchange, state));
-        if (isLeaving && replicator.isHandedOver()) {
+        if (replicator.isHandedOver(state)) {
             return end(state);
         }
         long oldMs = settings.frontierMs(ports.clock().nowMs());
@@ -296,14 +295,16 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         if (command instanceof Replication.WaitTick) {
             complete(List.of());
         }
-        return isLeaving && replicator.isHandedOver() ? end(state) : Effect().none();
+        return replicator.isHandedOver(state) ? end(state) : Effect().none();
     }
 
     /** First the others have to have everything, if there are any. */
     private Effect<Event, PartitionState> onStop(PartitionState state) {
-        boolean isLate = isLeaving;
-        isLeaving = true;
-        if (isLate || replicator.isHandedOver()) {
+        if (replicator.handOver().isBegun()) {
+            return end(state); // its time is over
+        }
+        replicator.handOver().begin(state);
+        if (replicator.isHandedOver(state)) {
             return end(state);
         }
         presence.handOver();
@@ -312,7 +313,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     }
 
     private Effect<Event, PartitionState> end(PartitionState state) {
-        List<Event> note = replicator.lastNote(state);
+        List<Event> note = replicator.handOver().lastNote(state);
         return note.isEmpty() ? Effect().stop() : persist(note, applied -> {}).thenStop();
     }
 
@@ -360,7 +361,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         lookLater();
         presence.enter();
         replicator.recovered(state, presence::tell);
-        if (isLeaving) {
+        if (replicator.handOver().isBegun()) {
             context.getSelf().tell(new Stop());
         }
     }

@@ -1,14 +1,19 @@
 package io.topgun.node.partition;
 
+import io.topgun.node.cluster.NodeId;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 
-/** Whose turn it is to be compared with: every live sibling when the siblings have changed, and from time to time. */
+/** Whose turn it is to be compared with: every live sibling when the siblings have changed, and from time to time; first who asks for it. */
 final class Patrol {
     private final long everyMs;
     private final Queue<Sibling> due = new ArrayDeque<>();
+    private final Set<NodeId> asking = new HashSet<>();
+    private List<Sibling> running = List.of();
     private List<Sibling> live = List.of();
     private long beganMs = Long.MIN_VALUE / 2;
 
@@ -19,8 +24,27 @@ final class Patrol {
     /** The siblings are these from now on. */
     void siblings(List<Sibling> now) {
         live = now.stream().filter(Sibling::isLive).toList();
+        running = now.stream().filter(Sibling::isRunning).toList();
+        asking.retainAll(running.stream().map(Sibling::id).toList());
         due.clear();
         due.addAll(live);
+    }
+
+    /** A sibling that hands over asks to be compared with. */
+    void askedBy(NodeId who) {
+        asking.add(who);
+    }
+
+    /** One who has asked, and waits. */
+    Optional<Sibling> nextAsking() {
+        return asking.isEmpty() // as behind nearly every shipment
+                ? Optional.empty()
+                : running.stream().filter(one -> asking.contains(one.id())).findFirst();
+    }
+
+    /** A comparison with a sibling is over; whether that had asked for one. */
+    boolean ended(NodeId with) {
+        return asking.remove(with);
     }
 
     /**

@@ -23,6 +23,12 @@ public sealed interface Replication extends PartitionReplica.Command {
     /** A sibling has answered in a comparison. */
     record CellsTold(ReadReply reply) implements Replication {}
 
+    /** Asks a sibling to take what it lacks of a replica that hands over; answered by {@link Compared}. */
+    record Compare(NodeId with) implements Replication {}
+
+    /** A sibling has in its journal all that was here behind the change with this number, wherever that came from. */
+    record Compared(NodeId who, long seq) implements Replication {}
+
     /** The question and the answer by which logs are shipped: most of what nodes tell each other. */
     sealed interface Exchange extends Replication {}
 

@@ -29,6 +29,7 @@ final class Replicator {
     private final Shipping shipping;
     private final Patrol patrol;
     private final LiveNotes notes;
+    private final HandOver handOver;
     private Following following;
     private long lag;
     /** The number of the last change at the last tick. */
@@ -62,6 +63,7 @@ final class Replicator {
         this.shipping = new Shipping(self.id(), self.storeId(), self.incarnation(), settings.tailBytesMax());
         this.patrol = new Patrol(settings.compareEvery().toMillis());
         this.notes = new LiveNotes(self.storeId(), settings.retention());
+        this.handOver = new HandOver(partition, ports);
         this.following = new Following(
                 true,
                 false,
@@ -92,22 +94,13 @@ final class Replicator {
         onState = state -> {};
     }
 
-    /**
-     * Whether the others have everything: all that are live and stay, as what one of them was shipped it does not ship on, and it may
-     * die before the others have looked for it. Where there are none of these any other will do.
-     */
-    boolean isHandedOver() {
-        List<NodeInfo> heirs = ports.directory().view().heirs(partition);
-        return shipping.lag() == 0 && heirs.stream().allMatch(heir -> shipping.isWith(heir.id()));
+    HandOver handOver() {
+        return handOver;
     }
 
-    /** What to note at the end: that nobody has to read what is left here, if a live replica on a node that stays has everything. */
-    List<Event> lastNote(PartitionState state) {
-        boolean isNoted = state.isBlank() || state.isHandedOver(self.storeId());
-        boolean isDispensable = !isNoted
-                && ports.storeFault().get().isEmpty()
-                && ports.directory().view().heirs(partition).stream().anyMatch(heir -> shipping.isWith(heir.id()));
-        return isDispensable ? List.of(new Event.HandedOver(self.storeId())) : List.of();
+    /** Whether it is to stop and its heirs have everything. Where there are none, any sibling with what clients wrote here will do. */
+    boolean isHandedOver(PartitionState state) {
+        return handOver.isDone(state) && shipping.lag() == 0;
     }
 
     private List<Event> note(PartitionState state) {
@@ -129,34 +122,32 @@ final class Replicator {
     }
 
     Outcome on(Replication command, PartitionState state) {
-        return switch (command) {
-            case Replication.SiblingsChanged changed -> {
-                siblingsChanged(changed.view(), state);
-                yield Outcome.NONE;
-            }
-            case Replication.FollowTick tick -> {
-                onTick(state);
-                yield new Outcome(note(state), noted -> {});
-            }
-            case Replication.WaitTick tick -> {
-                shipping.followers().expire(steadyMs.getAsLong());
-                yield Outcome.NONE;
-            }
+        Outcome outcome = Outcome.NONE;
+        switch (command) {
+            case Replication.SiblingsChanged changed -> siblingsChanged(changed.view(), state);
+            case Replication.FollowTick tick -> outcome = onTick(state);
+            case Replication.WaitTick tick -> shipping.followers().expire(steadyMs.getAsLong());
             case Replication.Follow follow -> {
                 shipping.follow(follow, state, following.own())
                         .ifPresent(shipment -> ports.peers().tell(follow.who(), partition, shipment));
                 lagIs(shipping.lag());
-                yield Outcome.NONE;
             }
             case Replication.Shipment shipment -> {
                 if (following.isExpected(shipment)) {
                     arrived.put(shipment.who(), shipment);
                 }
-                yield Outcome.NONE;
             }
-            case Replication.RootsTold told -> compare(told.roots().tag(), one -> one.on(told.roots(), state), state);
-            case Replication.CellsTold told -> compare(told.reply().tag(), one -> one.on(told.reply(), state), state);
-        };
+            case Replication.Compare compare -> {
+                patrol.askedBy(compare.with());
+                act(List.of(), state);
+            }
+            case Replication.Compared compared -> handOver.on(compared, state);
+            case Replication.RootsTold(Roots roots) ->
+                outcome = compare(roots.tag(), one -> one.on(roots, state), state);
+            case Replication.CellsTold(ReadReply reply) ->
+                outcome = compare(reply.tag(), one -> one.on(reply, state), state);
+        }
+        return outcome;
     }
 
     private void siblingsChanged(ClusterView view, PartitionState state) {
@@ -177,10 +168,11 @@ final class Replicator {
         shipping.siblings(following.running());
         lagIs(shipping.lag());
         patrol.siblings(siblings);
+        handOver.ask(state);
         act(asks, state);
     }
 
-    private void onTick(PartitionState state) {
+    private Outcome onTick(PartitionState state) {
         long nowMs = steadyMs.getAsLong();
         if (ports.storeFault().get().isPresent()) {
             following.stepBack();
@@ -193,13 +185,16 @@ final class Replicator {
             } else {
                 Sibling with = comparison.get().with();
                 comparison = Optional.empty();
+                patrol.ended(with.id());
                 act(following.notCompared(with.id(), state, nowMs), state);
             }
         }
-        if (comparison.isEmpty() && following.own() == ReplicaState.LIVE) {
+        if (comparison.isEmpty() && isLive() && !handOver.isSealed()) {
             patrol.next(nowMs, state.seq() == tickSeq).ifPresent(sibling -> begin(sibling, state));
         }
         tickSeq = state.seq();
+        handOver.ask(state);
+        return new Outcome(note(state), noted -> {});
     }
 
     /** Whether something was shipped that {@link #takeArrived} has not taken. */
@@ -236,7 +231,7 @@ final class Replicator {
     }
 
     private boolean isTaken(Replication.Shipment shipment, PartitionState state) {
-        if (!following.isExpected(shipment) || ports.storeFault().get().isPresent()) {
+        if (!following.isExpected(shipment) || ports.storeFault().get().isPresent() || handOver.isSealed()) {
             return false;
         }
         // A log that was known has forgotten something since: it may be an old removal, by a client that had been
@@ -262,16 +257,9 @@ final class Replicator {
         if (arrival.effects().isEmpty()) {
             return Optional.empty();
         }
-        byte[] block = block(shipment, entries, arrival.effects());
+        boolean isAsItCame = shipment.blocks().size() == 1 && arrival.effects().equals(entries);
+        byte[] block = isAsItCame ? shipment.blocks().getFirst() : BlockCodec.toBytes(arrival.effects());
         return Optional.of(new Event.Shipped(shipment.next(), arrival.effects(), block));
-    }
-
-    /** The effects as a block: most of the time the one that came. */
-    private static byte[] block(Replication.Shipment shipment, List<Entry> came, List<Entry> effects) {
-        if (shipment.blocks().size() == 1 && effects.equals(came)) {
-            return shipment.blocks().getFirst();
-        }
-        return BlockCodec.toBytes(effects);
     }
 
     /** Takes an answer in the comparison under way. */
@@ -332,6 +320,9 @@ final class Replicator {
             case Repair.Next.Done done -> {
                 comparison = Optional.empty();
                 Sibling with = one.with();
+                if (patrol.ended(with.id())) {
+                    ports.peers().tell(with.id(), partition, new Replication.Compared(self.id(), done.seq()));
+                }
                 LogPosition position = new LogPosition(with.storeId(), with.incarnation(), Cursor.at(done.seq()), true);
                 act(following.compared(with.id(), position, state, nowMs), state);
             }
@@ -351,6 +342,9 @@ final class Replicator {
                                             self.id(), follow.from(), follow.isWhole(), settings.shipmentBytes()));
                 case Following.Ask.Compare compare -> begin(compare.with(), state);
             }
+        }
+        if (comparison.isEmpty() && isLive() && !takesNothing) {
+            patrol.nextAsking().ifPresent(sibling -> begin(sibling, state));
         }
         onState.accept(following.own());
     }

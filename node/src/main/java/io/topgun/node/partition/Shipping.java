@@ -39,11 +39,6 @@ final class Shipping {
         return followers.hasSiblings() ? Math.max(0, tail.writtenSeq() - followers.highWater()) : 0;
     }
 
-    /** Whether a sibling has all that it has to get. */
-    boolean isWith(NodeId sibling) {
-        return followers.has(sibling, tail.writtenSeq());
-    }
-
     /** The replica has recovered up to this number; who asked it before asks again. */
     void restart(long seq) {
         tail.restart(seq);

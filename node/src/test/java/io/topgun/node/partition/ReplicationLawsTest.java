@@ -44,6 +44,8 @@ class ReplicationLawsTest {
 
         record Start(int machine) implements Fate {}
 
+        record HandOver(int machine) implements Fate {}
+
         record Wipe(int machine) implements Fate {}
     }
 
@@ -71,6 +73,7 @@ class ReplicationLawsTest {
                 Tuple.of(2, Arbitraries.just(new Fate.Heal())),
                 Tuple.of(2, machines.map(Fate.Crash::new)),
                 Tuple.of(2, machines.map(Fate.Fail::new)),
+                Tuple.of(2, machines.map(Fate.HandOver::new)),
                 Tuple.of(5, machines.map(Fate.Start::new)),
                 Tuple.of(1, machines.map(Fate.Wipe::new)));
         return each.list().ofMinSize(20).ofMaxSize(200);
@@ -98,6 +101,24 @@ class ReplicationLawsTest {
                 case Fate.Fail fail -> machine(fail.machine()).fail();
                 case Fate.Start start -> start(machine(start.machine()));
                 case Fate.Wipe wipe -> wipe(machine(wipe.machine()));
+                case Fate.HandOver handOver -> machine(handOver.machine()).handOver();
+            }
+            stopWhoHasHandedOver();
+        }
+
+        void stopWhoHasHandedOver() {
+            for (SimulatedReplicas.Machine machine : replicas.machines) {
+                if (machine.isHandedOver()) {
+                    machine.heirs().forEach(heir -> assertInherited(machine.state, heir));
+                    machine.stop();
+                }
+            }
+        }
+
+        private static void assertInherited(PartitionState left, SimulatedReplicas.Machine heir) {
+            for (Entry entry :
+                    left.changesSince(left.maps(), 0, Integer.MAX_VALUE).entries()) {
+                assertTrue(heir.has(entry), () -> heir.index + " was not handed " + entry);
             }
         }
 
@@ -119,7 +140,7 @@ class ReplicationLawsTest {
         }
 
         private void write(SimulatedReplicas.Machine machine, List<Op> ops) {
-            if (machine.isUp()) {
+            if (machine.takesWrites()) {
                 List<Entry> cells = new ArrayList<>();
                 ops.forEach(op -> cells.add(new Entry(op.map(), op.key(), op.delta())));
                 machine.write(ops, level -> {
@@ -170,12 +191,16 @@ class ReplicationLawsTest {
         }
         run.replicas.heal();
         run.replicas.machines.forEach(Run::start);
+        run.replicas.settle();
+        run.stopWhoHasHandedOver();
+        run.replicas.machines.forEach(Run::start);
         List<SimulatedReplicas.Written> written = new ArrayList<>();
         run.replicas.machines.forEach(machine -> written.addAll(machine.written));
         run.replicas.settle();
         run.assertPositionsAreTrue();
         for (SimulatedReplicas.Machine machine : run.replicas.machines) {
             assertEquals(ReplicaState.LIVE, machine.own());
+            assertTrue(machine.takesWrites(), "never handed over");
             assertEquals(
                     SimulatedReplicas.content(run.replicas.machines.getFirst().state),
                     SimulatedReplicas.content(machine.state));

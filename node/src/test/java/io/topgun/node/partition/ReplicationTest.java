@@ -193,7 +193,7 @@ class ReplicationTest {
                 "topgun.replica.replication.replicate-timeout", "500ms",
                 "topgun.replica.replication.hand-over-timeout", "1h"))) {
             ReplicaCluster.Machine first = cluster.machines.getFirst();
-            cluster.lose(message -> message instanceof Replication.Shipment);
+            cluster.lose(message -> message instanceof Replication.Shipment || message instanceof Roots);
             assertEquals(
                     Level.PERSISTED,
                     first.write(Level.REPLICATED, "k", value(5, 1)).join().level());
@@ -218,8 +218,8 @@ class ReplicationTest {
         try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.hand-over-timeout", "1h"))) {
             ReplicaCluster.Machine first = cluster.machines.getFirst();
             NodeId third = cluster.machines.get(2).running().view().self();
-            cluster.lose(message ->
-                    message instanceof Replication.Follow follow && follow.who().equals(third));
+            cluster.lose(message -> message instanceof Replication.Compared compared
+                    && compared.who().equals(third));
             Submission written = first.write(Level.REPLICATED, "k", value(5, 1)).join();
             assertEquals(Level.REPLICATED, written.level());
             first.handOver();
@@ -227,6 +227,34 @@ class ReplicationTest {
             cluster.heal();
             await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
             assertEquals(1, cluster.machines.get(2).content().size());
+        }
+    }
+
+    @Test
+    void shouldHandOverWhatItWasShippedWhenTheDiskOfTheSenderIsLost() {
+        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.hand-over-timeout", "1h"))) {
+            ReplicaCluster.Machine leaving = cluster.machines.get(0);
+            ReplicaCluster.Machine heir = cluster.machines.get(1);
+            ReplicaCluster.Machine lost = cluster.machines.get(2);
+            NodeId deaf = heir.running().view().self();
+            cluster.lose(message -> message instanceof Roots
+                    || (message instanceof Replication.Follow follow
+                            && follow.who().equals(deaf)));
+            fill(lost, "answers-what-was-asked-before", 1);
+            fill(lost, "k", 1);
+            lost.kill();
+
+            leaving.handOver();
+            await().atMost(ReplicaCluster.WAIT)
+                    .until(() -> leaving.running()
+                            .replicas
+                            .of(ReplicaCluster.PARTITION)
+                            .isEmpty());
+            cluster.heal();
+
+            await().atMost(ReplicaCluster.WAIT).until(() -> !leaving.hasReplica());
+            assertEquals(ReplicaState.HANDED_OVER, leaving.state());
+            assertEquals(2, heir.content().size());
         }
     }
 

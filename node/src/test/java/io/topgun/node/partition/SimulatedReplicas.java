@@ -155,6 +155,25 @@ final class SimulatedReplicas {
             }
         }
 
+        /** It is to stop once others have everything. */
+        void handOver() {
+            replicator.ifPresent(one -> one.handOver().begin(state));
+        }
+
+        boolean takesWrites() {
+            return replicator.filter(one -> !one.handOver().isBegun()).isPresent();
+        }
+
+        boolean isHandedOver() {
+            return replicator.filter(one -> one.isHandedOver(state)).isPresent();
+        }
+
+        List<Machine> heirs() {
+            return view(this).heirs(0).stream()
+                    .flatMap(heir -> machines.stream().filter(machine -> machine.isAt(heir.id())))
+                    .toList();
+        }
+
         void wipe() {
             stop();
             lost.add(state);
