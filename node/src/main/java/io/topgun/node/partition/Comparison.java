@@ -8,6 +8,7 @@ import java.util.List;
 /** A comparison of digests with a sibling that is under way. */
 final class Comparison {
     private static final int TRIES_MAX = 3;
+    private static final long STALLED_MS = 1_500;
 
     private final Sibling with;
     private final Repair repair;
@@ -39,6 +40,11 @@ final class Comparison {
     /** Whether the question under way has had no answer for this time. */
     boolean isLate(long nowMs, long afterMs) {
         return nowMs - askedMs >= afterMs;
+    }
+
+    /** Whether it keeps a sibling that hands over waiting for an answer that may never come. */
+    boolean isStalled(long nowMs) {
+        return isLate(nowMs, STALLED_MS);
     }
 
     /** Whether it may be asked once more. */

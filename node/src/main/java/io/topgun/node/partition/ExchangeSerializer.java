@@ -39,6 +39,9 @@ public final class ExchangeSerializer extends SerializerWithStringManifest {
                 write(out, follow.who());
                 write(out, follow.from());
                 out.bool(follow.isWhole()).integer(follow.bytesMax());
+                if (follow.isParting()) {
+                    out.bool(true); // at the end, where earlier versions do not look
+                }
             }
             case Replication.Shipment shipment -> {
                 write(out, shipment.who());
@@ -63,7 +66,12 @@ public final class ExchangeSerializer extends SerializerWithStringManifest {
                 partition,
                 switch (manifest) {
                     case FOLLOW ->
-                        new Replication.Follow(node(in), position(in), in.bool(), Math.toIntExact(in.integer()));
+                        new Replication.Follow(
+                                node(in),
+                                position(in),
+                                in.bool(),
+                                Math.toIntExact(in.integer()),
+                                !in.atEnd() && in.bool());
                     case SHIPMENT ->
                         new Replication.Shipment(
                                 node(in),

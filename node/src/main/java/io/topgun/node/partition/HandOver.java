@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a replica that stops sees that its heirs, the live replicas on nodes that stay, have all that it has.
+ * How a replica that stops sees that its heirs, the live replicas on nodes that stay, have all that anybody relies on it for.
  *
  * <p>Their positions in its log do not tell that: what it was shipped it does not ship on, and who shipped it may be lost before anybody
- * else got it. So it takes no more, and has each of them compare digests with it.
+ * else got it. So it acknowledges no more, and has each of them compare digests with it.
  */
 final class HandOver {
     private final int partition;
@@ -18,6 +18,9 @@ final class HandOver {
 
     /** Up to which change each heir has everything. */
     private final Map<NodeId, Long> compared = new HashMap<>();
+
+    /** Up to which change somebody may rely on what is here. */
+    private long owedSeq;
 
     private boolean isBegun;
 
@@ -28,6 +31,7 @@ final class HandOver {
 
     void begin(PartitionState state) {
         isBegun = true;
+        owedSeq = state.seenSeq();
         ask(state);
     }
 
@@ -35,9 +39,19 @@ final class HandOver {
         return isBegun;
     }
 
-    /** Whether the replica takes no more of its siblings' logs. Where all stop at once they still need each other. */
-    boolean isSealed() {
-        return isBegun && !heirs().isEmpty();
+    /** Lets a sibling rely on what is here now; false if none may any more. Where all stop at once they still need each other. */
+    boolean acknowledge(PartitionState state) {
+        if (isBegun && !heirs().isEmpty()) {
+            return false;
+        }
+        owedSeq = state.seenSeq();
+        return true;
+    }
+
+    /** Tells a sibling that hands over that all is here that it had behind a change. */
+    void inherited(NodeId from, long seq, PartitionState state) {
+        owedSeq = state.seenSeq();
+        ports.peers().tell(from, partition, new Replication.Compared(self(), seq));
     }
 
     /** Asks the heirs that may lack something; again, as a question or its answer may be lost. */
@@ -47,7 +61,7 @@ final class HandOver {
         }
     }
 
-    /** An heir has compared; it is asked again if more has come here since. */
+    /** An heir has compared; it is asked again if more is owed by now. */
     void on(Replication.Compared answer, PartitionState state) {
         if (isBegun) {
             compared.merge(answer.who(), answer.seq(), Math::max);
@@ -57,8 +71,7 @@ final class HandOver {
 
     private void ask(NodeId heir, PartitionState state) {
         if (!hasAll(heir, state)) {
-            NodeId self = ports.directory().view().self();
-            ports.peers().tell(heir, partition, new Replication.Compare(self));
+            ports.peers().tell(heir, partition, new Replication.Compare(self()));
         }
     }
 
@@ -78,7 +91,11 @@ final class HandOver {
     }
 
     private boolean hasAll(NodeId heir, PartitionState state) {
-        return state.isBlank() || compared.getOrDefault(heir, 0L) >= state.seenSeq();
+        return state.isBlank() || compared.getOrDefault(heir, 0L) >= owedSeq;
+    }
+
+    private NodeId self() {
+        return ports.directory().view().self();
     }
 
     private List<NodeId> heirs() {

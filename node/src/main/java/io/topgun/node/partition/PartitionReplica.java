@@ -313,7 +313,8 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     }
 
     private Effect<Event, PartitionState> end(PartitionState state) {
-        List<Event> note = replicator.handOver().lastNote(state);
+        // Of one that is not live the heirs take nothing that may be stale.
+        List<Event> note = replicator.isLive() ? replicator.handOver().lastNote(state) : List.of();
         return note.isEmpty() ? Effect().stop() : persist(note, applied -> {}).thenStop();
     }
 

@@ -38,8 +38,9 @@ public sealed interface Replication extends PartitionReplica.Command {
      *
      * @param isWhole whether all changes are wanted, answered at once even if there are none; else only what clients wrote there, as the
      *     asker has the rest from the others
+     * @param isParting whether the asker hands over: it reads on for its subscribers, and acknowledges nothing
      */
-    record Follow(NodeId who, LogPosition from, boolean isWhole, int bytesMax) implements Exchange {}
+    record Follow(NodeId who, LogPosition from, boolean isWhole, int bytesMax, boolean isParting) implements Exchange {}
 
     /**
      * What a sibling's log has behind a position.

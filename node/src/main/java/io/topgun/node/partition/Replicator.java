@@ -137,10 +137,7 @@ final class Replicator {
                     arrived.put(shipment.who(), shipment);
                 }
             }
-            case Replication.Compare compare -> {
-                patrol.askedBy(compare.with());
-                act(List.of(), state);
-            }
+            case Replication.Compare compare -> onCompare(compare.with(), state);
             case Replication.Compared compared -> handOver.on(compared, state);
             case Replication.RootsTold(Roots roots) ->
                 outcome = compare(roots.tag(), one -> one.on(roots, state), state);
@@ -178,23 +175,33 @@ final class Replicator {
             following.stepBack();
         }
         act(following.tick(state, nowMs), state);
-        if (comparison.isPresent()
-                && comparison.get().isLate(nowMs, settings.askAgain().toMillis())) {
-            if (comparison.get().mayTryAgain()) {
-                goOn(comparison.get(), state);
-            } else {
-                Sibling with = comparison.get().with();
-                comparison = Optional.empty();
-                patrol.ended(with.id());
-                act(following.notCompared(with.id(), state, nowMs), state);
-            }
-        }
-        if (comparison.isEmpty() && isLive() && !handOver.isSealed()) {
+        comparison
+                .filter(one -> one.isLate(nowMs, settings.askAgain().toMillis()))
+                .ifPresent(one -> onLate(one, one.mayTryAgain(), state));
+        if (comparison.isEmpty() && isLive()) {
             patrol.next(nowMs, state.seq() == tickSeq).ifPresent(sibling -> begin(sibling, state));
         }
         tickSeq = state.seq();
         handOver.ask(state);
         return new Outcome(note(state), noted -> {});
+    }
+
+    private void onCompare(NodeId with, PartitionState state) {
+        patrol.askedBy(with);
+        comparison
+                .filter(one -> one.isStalled(steadyMs.getAsLong()))
+                .ifPresent(one -> onLate(one, one.with().id().equals(with), state));
+        act(List.of(), state);
+    }
+
+    private void onLate(Comparison one, boolean isAskedAgain, PartitionState state) {
+        if (isAskedAgain) {
+            goOn(one, state);
+        } else {
+            comparison = Optional.empty();
+            patrol.ended(one.with().id());
+            act(following.notCompared(one.with().id(), state, steadyMs.getAsLong()), state);
+        }
     }
 
     /** Whether something was shipped that {@link #takeArrived} has not taken. */
@@ -231,7 +238,7 @@ final class Replicator {
     }
 
     private boolean isTaken(Replication.Shipment shipment, PartitionState state) {
-        if (!following.isExpected(shipment) || ports.storeFault().get().isPresent() || handOver.isSealed()) {
+        if (!following.isExpected(shipment) || ports.storeFault().get().isPresent()) {
             return false;
         }
         // A log that was known has forgotten something since: it may be an old removal, by a client that had been
@@ -321,7 +328,7 @@ final class Replicator {
                 comparison = Optional.empty();
                 Sibling with = one.with();
                 if (patrol.ended(with.id())) {
-                    ports.peers().tell(with.id(), partition, new Replication.Compared(self.id(), done.seq()));
+                    handOver.inherited(with.id(), done.seq(), state);
                 }
                 LogPosition position = new LogPosition(with.storeId(), with.incarnation(), Cursor.at(done.seq()), true);
                 act(following.compared(with.id(), position, state, nowMs), state);
@@ -333,13 +340,11 @@ final class Replicator {
         boolean takesNothing = ports.storeFault().get().isPresent();
         for (Following.Ask ask : takesNothing ? List.<Following.Ask>of() : asks) {
             switch (ask) {
-                case Following.Ask.Follow follow ->
-                    ports.peers()
-                            .tell(
-                                    follow.to(),
-                                    partition,
-                                    new Replication.Follow(
-                                            self.id(), follow.from(), follow.isWhole(), settings.shipmentBytes()));
+                case Following.Ask.Follow(NodeId to, LogPosition from, boolean isWhole) -> {
+                    boolean isParting = !handOver.acknowledge(state);
+                    var follow = new Replication.Follow(self.id(), from, isWhole, settings.shipmentBytes(), isParting);
+                    ports.peers().tell(to, partition, follow);
+                }
                 case Following.Ask.Compare compare -> begin(compare.with(), state);
             }
         }

@@ -68,7 +68,7 @@ final class Shipping {
     /** A sibling asks; the answer, if there is one yet. */
     Optional<Replication.Shipment> follow(Replication.Follow follow, PartitionState state, ReplicaState own) {
         LogPosition from = follow.from();
-        if (from.isComplete() && isOfThisLog(from, state)) {
+        if (!follow.isParting() && from.isComplete() && isOfThisLog(from, state)) {
             followers.acknowledge(follow.who(), from.seq());
             tail.trim(followers.allHave());
         }

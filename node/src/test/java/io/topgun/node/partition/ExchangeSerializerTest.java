@@ -18,7 +18,7 @@ class ExchangeSerializerTest {
     private static final NodeId TO = new NodeId("pekko://a", 7);
     private static final NodeId WHO = new NodeId("pekko://b", -8);
     private static final LogPosition FROM = new LogPosition(0x1122334455667788L, 3, new Cursor(270, -1), true);
-    private static final Replication.Follow FOLLOW = new Replication.Follow(WHO, FROM, true, 1 << 18);
+    private static final Replication.Follow FOLLOW = new Replication.Follow(WHO, FROM, true, 1 << 18, false);
     private static final Replication.Shipment SHIPMENT = new Replication.Shipment(
             WHO,
             FROM,

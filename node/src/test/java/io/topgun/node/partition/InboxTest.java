@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 class InboxTest {
     private static final Replication.Follow FOLLOW =
-            new Replication.Follow(new NodeId("sibling", 1), LogPosition.START, false, 1_000);
+            new Replication.Follow(new NodeId("sibling", 1), LogPosition.START, false, 1_000, false);
 
     private final AtomicInteger signals = new AtomicInteger();
     private final Inbox inbox = new Inbox(10, Runnable::run, signals::incrementAndGet);

@@ -8,7 +8,9 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -82,6 +84,7 @@ class ReplicationLawsTest {
     /** Some fates, and what was told on the way. */
     private static final class Run {
         final SimulatedReplicas replicas = new SimulatedReplicas(COUNT);
+        private final Map<SimulatedReplicas.Machine, List<Entry>> owed = new HashMap<>();
         private int wiped;
 
         Run() {
@@ -101,7 +104,7 @@ class ReplicationLawsTest {
                 case Fate.Fail fail -> machine(fail.machine()).fail();
                 case Fate.Start start -> start(machine(start.machine()));
                 case Fate.Wipe wipe -> wipe(machine(wipe.machine()));
-                case Fate.HandOver handOver -> machine(handOver.machine()).handOver();
+                case Fate.HandOver handOver -> handOver(machine(handOver.machine()));
             }
             stopWhoHasHandedOver();
         }
@@ -109,15 +112,24 @@ class ReplicationLawsTest {
         void stopWhoHasHandedOver() {
             for (SimulatedReplicas.Machine machine : replicas.machines) {
                 if (machine.isHandedOver()) {
-                    machine.heirs().forEach(heir -> assertInherited(machine.state, heir));
+                    machine.heirs().forEach(heir -> assertInherited(owed.getOrDefault(machine, List.of()), heir));
                     machine.stop();
                 }
             }
         }
 
-        private static void assertInherited(PartitionState left, SimulatedReplicas.Machine heir) {
-            for (Entry entry :
-                    left.changesSince(left.maps(), 0, Integer.MAX_VALUE).entries()) {
+        private void handOver(SimulatedReplicas.Machine machine) {
+            if (machine.takesWrites()) {
+                PartitionState state = machine.state;
+                owed.put(
+                        machine,
+                        state.changesSince(state.maps(), 0, Integer.MAX_VALUE).entries());
+                machine.handOver();
+            }
+        }
+
+        private static void assertInherited(List<Entry> owed, SimulatedReplicas.Machine heir) {
+            for (Entry entry : owed) {
                 assertTrue(heir.has(entry), () -> heir.index + " was not handed " + entry);
             }
         }

@@ -1,6 +1,5 @@
 package io.topgun.node.partition;
 
-import static io.topgun.node.partition.Histories.removed;
 import static io.topgun.node.partition.Histories.value;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,13 +10,10 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
-import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,8 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three real replicas of a partition with what happens to nodes and links. */
 @Timeout(120)
@@ -39,7 +33,7 @@ class ReplicationTest {
     @SuppressWarnings("NullAway.Init")
     private Path dir;
 
-    private ReplicaCluster cluster(Map<String, Object> more) {
+    static ReplicaCluster cluster(Path dir, Map<String, Object> more) {
         Map<String, Object> overrides = new HashMap<>(Map.of(
                 "topgun.replica.snapshot-every-events", 40,
                 "topgun.replica.replication.ask-again", "300ms",
@@ -51,7 +45,7 @@ class ReplicationTest {
         return cluster;
     }
 
-    private static void fill(ReplicaCluster.Machine machine, String prefix, int count) {
+    static void fill(ReplicaCluster.Machine machine, String prefix, int count) {
         List<CompletableFuture<Submission>> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             all.add(machine.write(Level.REPLICATED, prefix + i, value(1_000 + i, i % 24)));
@@ -61,7 +55,7 @@ class ReplicationTest {
 
     @Test
     void shouldHaveEverywhereWhatIsWrittenAnywhere() {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of())) {
             for (ReplicaCluster.Machine machine : cluster.machines) {
                 fill(machine, "from" + machine.index + "-", 50);
             }
@@ -75,7 +69,7 @@ class ReplicationTest {
 
     @Test
     void shouldTellTheLowerLevelWhenNoOtherReplicaAnswersInTime() {
-        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.replicate-timeout", "500ms"))) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.replicate-timeout", "500ms"))) {
             ReplicaCluster.Machine first = cluster.machines.getFirst();
             fill(first, "k", 3);
             cluster.lose(message -> message instanceof Replication.Shipment);
@@ -99,7 +93,7 @@ class ReplicationTest {
 
     @Test
     void shouldAnswerAtOnceWhatItHasWhenItIsAlone() {
-        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.replicate-timeout", "1h"))) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.replicate-timeout", "1h"))) {
             cluster.lose(message -> message instanceof Replication.Follow);
             CompletableFuture<Submission> waiting =
                     cluster.machines.getFirst().write(Level.REPLICATED, "k", value(5, 1));
@@ -111,7 +105,7 @@ class ReplicationTest {
     /** By field, by element and by count: what two sides wrote in a split is all there. */
     @Test
     void shouldHaveAllOfBothSidesAfterASplit() {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of())) {
             ReplicaCluster.Machine left = cluster.machines.get(0);
             ReplicaCluster.Machine right = cluster.machines.get(1);
             cluster.isolate(0);
@@ -149,7 +143,7 @@ class ReplicationTest {
 
     @Test
     void shouldReadOnceWhatItMissedWhenANodeComesBack() {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of())) {
             ReplicaCluster.Machine last = cluster.machines.get(2);
             fill(cluster.machines.get(0), "before", 2_000);
             cluster.awaitEqual();
@@ -170,7 +164,7 @@ class ReplicationTest {
 
     @Test
     void shouldFillAnEmptyDiskWhileWritesGoOn() {
-        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.shipment-bytes", "2 KiB"))) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.shipment-bytes", "2 KiB"))) {
             ReplicaCluster.Machine last = cluster.machines.get(2);
             fill(cluster.machines.get(0), "before", 1_000);
             last.kill();
@@ -187,161 +181,10 @@ class ReplicationTest {
         }
     }
 
-    @Test
-    void shouldHandOverWhatOnlyItHasBeforeItStops() {
-        try (ReplicaCluster cluster = cluster(Map.of(
-                "topgun.replica.replication.replicate-timeout", "500ms",
-                "topgun.replica.replication.hand-over-timeout", "1h"))) {
-            ReplicaCluster.Machine first = cluster.machines.getFirst();
-            cluster.lose(message -> message instanceof Replication.Shipment || message instanceof Roots);
-            assertEquals(
-                    Level.PERSISTED,
-                    first.write(Level.REPLICATED, "k", value(5, 1)).join().level());
-            first.handOver();
-            await().atMost(ReplicaCluster.WAIT)
-                    .until(() -> first.running()
-                            .replicas
-                            .of(ReplicaCluster.PARTITION)
-                            .isEmpty());
-            assertTrue(first.hasReplica(), "waits for another one");
-            cluster.heal();
-            await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
-            assertEquals(ReplicaState.HANDED_OVER, first.state());
-            assertEquals(ReplicaState.HANDED_OVER, first.stored(), "at the next start");
-            assertEquals(1, cluster.machines.get(1).content().size());
-        }
-    }
-
-    /** The one that has it may die before the third has looked for it there. */
-    @Test
-    void shouldHandOverToAllThatAreLiveBeforeItStops() {
-        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.hand-over-timeout", "1h"))) {
-            ReplicaCluster.Machine first = cluster.machines.getFirst();
-            NodeId third = cluster.machines.get(2).running().view().self();
-            cluster.lose(message -> message instanceof Replication.Compared compared
-                    && compared.who().equals(third));
-            Submission written = first.write(Level.REPLICATED, "k", value(5, 1)).join();
-            assertEquals(Level.REPLICATED, written.level());
-            first.handOver();
-            await().during(Duration.ofSeconds(1)).until(first::hasReplica);
-            cluster.heal();
-            await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
-            assertEquals(1, cluster.machines.get(2).content().size());
-        }
-    }
-
-    @Test
-    void shouldHandOverWhatItWasShippedWhenTheDiskOfTheSenderIsLost() {
-        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.replication.hand-over-timeout", "1h"))) {
-            ReplicaCluster.Machine leaving = cluster.machines.get(0);
-            ReplicaCluster.Machine heir = cluster.machines.get(1);
-            ReplicaCluster.Machine lost = cluster.machines.get(2);
-            NodeId deaf = heir.running().view().self();
-            cluster.lose(message -> message instanceof Roots
-                    || (message instanceof Replication.Follow follow
-                            && follow.who().equals(deaf)));
-            fill(lost, "answers-what-was-asked-before", 1);
-            fill(lost, "k", 1);
-            lost.kill();
-
-            leaving.handOver();
-            await().atMost(ReplicaCluster.WAIT)
-                    .until(() -> leaving.running()
-                            .replicas
-                            .of(ReplicaCluster.PARTITION)
-                            .isEmpty());
-            cluster.heal();
-
-            await().atMost(ReplicaCluster.WAIT).until(() -> !leaving.hasReplica());
-            assertEquals(ReplicaState.HANDED_OVER, leaving.state());
-            assertEquals(2, heir.content().size());
-        }
-    }
-
-    /** A node that comes back later tells by this whether its copy has to be read. */
-    @Test
-    void shouldKnowAtTheNextStartWhetherOthersHadAllOfIt() {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
-            ReplicaCluster.Machine first = cluster.machines.getFirst();
-            first.write(Level.REPLICATED, "k", value(5, 1)).join();
-            assertEquals(ReplicaState.STORED, first.stored());
-            cluster.machines.subList(1, 3).forEach(ReplicaCluster.Machine::kill);
-            first.handOver();
-            await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
-            assertEquals(ReplicaState.STORED, first.state(), "nobody else is there");
-            assertEquals(ReplicaState.STORED, first.stored());
-        }
-    }
-
-    /** Others rely on it from then on, and may be lost together with it. What was noted may be in a snapshot, which does not tell. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 40})
-    void shouldNotBeTakenForHandedOverOnceItHasRunAgain(int snapshotEveryEvents) {
-        try (ReplicaCluster cluster = cluster(Map.of("topgun.replica.snapshot-every-events", snapshotEveryEvents))) {
-            ReplicaCluster.Machine first = cluster.machines.getFirst();
-            first.write(Level.REPLICATED, "k", value(5, 1)).join();
-            cluster.awaitEqual();
-            first.handOver();
-            await().atMost(ReplicaCluster.WAIT).until(() -> first.stored() == ReplicaState.HANDED_OVER);
-            first.kill();
-            first.start();
-            first.awaitLive();
-            await().atMost(ReplicaCluster.WAIT).until(() -> first.stored() == ReplicaState.STORED);
-        }
-    }
-
-    /** Those who had all of it may have been emptied, to go back to the copy. */
-    @Test
-    void shouldHaveACopyReadWhoeverHadAllOfItWhenItWasMade() throws IOException {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
-            ReplicaCluster.Machine first = cluster.machines.getFirst();
-            first.write(Level.REPLICATED, "k", value(5, 1)).join();
-            cluster.awaitEqual();
-            first.handOver();
-            await().atMost(ReplicaCluster.WAIT).until(() -> first.stored() == ReplicaState.HANDED_OVER);
-            first.kill();
-            first.markAsCopy();
-            cluster.lose(1); // so that it does not become live
-            for (int start = 0; start < 2; start++) {
-                first.start();
-                assertEquals(ReplicaState.STORED, first.stored());
-                first.kill();
-            }
-        }
-    }
-
-    @Test
-    void shouldBeginAsANewOneWhereItsCopyWasCleared() {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
-            ReplicaCluster.Machine first = cluster.machines.getFirst();
-            first.write(Level.REPLICATED, "k", value(5, 1)).join();
-            first.write(Level.REPLICATED, "removed", value(5, 1)).join();
-            cluster.awaitEqual();
-            first.handOver();
-            await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
-            cluster.machines
-                    .get(1)
-                    .write(Level.REPLICATED, "removed", removed(6))
-                    .join();
-            first.clear();
-            await().atMost(ReplicaCluster.WAIT).until(() -> first.stored() == ReplicaState.ABSENT);
-            for (int start = 0; start < 2; start++) {
-                first.kill();
-                first.start();
-                first.awaitLive();
-                cluster.awaitEqual();
-                first.write(Level.REPLICATED, "after-" + start, value(7, 1)).join();
-                cluster.awaitEqual();
-                assertEquals(3 + start, first.content().size());
-                assertEquals(ReplicaState.STORED, first.stored());
-            }
-        }
-    }
-
     /** Nothing that was REPLICATED is lost, and all end equal, whatever happens on the way. */
     @Test
     void shouldLoseNothingReplicatedWhileNodesAndLinksFail() {
-        try (ReplicaCluster cluster = cluster(Map.of())) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of())) {
             Random random = new Random(4);
             cluster.lose(0.1);
             Set<String> replicated = new HashSet<>();

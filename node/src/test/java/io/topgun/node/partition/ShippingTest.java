@@ -50,7 +50,7 @@ class ShippingTest {
     }
 
     private Optional<Replication.Shipment> follow(NodeId who, LogPosition from, boolean isWhole) {
-        return shipping.follow(new Replication.Follow(who, from, isWhole, 1_000), state, ReplicaState.LIVE);
+        return shipping.follow(new Replication.Follow(who, from, isWhole, 1_000, false), state, ReplicaState.LIVE);
     }
 
     private static List<String> keys(Replication.Shipment shipment) {
