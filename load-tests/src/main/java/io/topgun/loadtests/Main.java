@@ -45,7 +45,7 @@ public final class Main {
             usage: topgun bench [SCENARIO...] [--rounds N] [--seconds N] [--warm-up N] [--only NAME,...] [--entries N] [--report DIRECTORY]
                    topgun bench cities | codec | merge [--rounds N]
                    topgun faults [--nodes N] [--writers N] [--rate N] [--warm-up N] [--minutes N] [--seed S]
-                                 [--faults LIST] [--kills N] [--retention SECONDS]
+                                 [--faults LIST] [--kills N] [--retention SECONDS] [--churn on]
             scenarios: %s
             """.formatted(String.join(", ", SCENARIOS.keySet()));
 
@@ -128,7 +128,8 @@ public final class Main {
                             "--seed",
                             "--faults",
                             "--kills",
-                            "--retention");
+                            "--retention",
+                            "--churn");
                 default -> {
                     if (!SCENARIOS.keySet().containsAll(words)) {
                         throw misused();
@@ -165,6 +166,7 @@ public final class Main {
             request = Request.of(args);
             if (request.command().equals("faults")) {
                 chosenFaults(request); // wrong names are told before anything is started
+                hasChurn(request);
             }
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
@@ -225,6 +227,14 @@ public final class Main {
         return names.isEmpty() ? Fault.of(request.number("--nodes", 1)) : Fault.parse(String.join(",", names));
     }
 
+    private static boolean hasChurn(Request request) {
+        String churn = request.flags().getOrDefault("--churn", "off");
+        if (!churn.equals("off") && !(churn.equals("on") && request.number("--nodes", 1) >= Status.REPLICAS)) {
+            throw new IllegalArgumentException("--churn is off, or on with three nodes or more");
+        }
+        return churn.equals("on");
+    }
+
     private static int faults(Request request, Path data) throws IOException, InterruptedException {
         Duration time = Duration.ofMinutes(request.number("--minutes", 60));
         long seed = Long.parseLong(request.flags().getOrDefault("--seed", Long.toString(System.nanoTime())));
@@ -236,7 +246,8 @@ public final class Main {
                 seed,
                 chosenFaults(request),
                 request.number("--kills", 4),
-                Duration.ofSeconds(request.number("--warm-up", 0)));
+                Duration.ofSeconds(request.number("--warm-up", 0)),
+                hasChurn(request));
         return new FaultsRun(setup, System.out).run(data, time) ? 0 : 1;
     }
 

@@ -29,6 +29,7 @@ public final class NodeProcess implements AutoCloseable {
     private static final int LAST_LINES = 40;
 
     private final Process process;
+    private final Thread reader;
     private final Optional<Path> log;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<Ready> ready = new CompletableFuture<>();
@@ -39,7 +40,7 @@ public final class NodeProcess implements AutoCloseable {
     private NodeProcess(Process process, Optional<Path> log) {
         this.process = process;
         this.log = log;
-        Thread reader = new Thread(this::read, "node-output-" + process.pid());
+        reader = new Thread(this::read, "node-output-" + process.pid());
         reader.setDaemon(true);
         reader.start();
         endWithThisProcess();
@@ -165,6 +166,12 @@ public final class NodeProcess implements AutoCloseable {
     /** The last lines it wrote. */
     public synchronized String output() {
         return String.join("\n", lastLines);
+    }
+
+    /** The same, once it has ended and all of it is read. */
+    public String lastWords() throws InterruptedException {
+        reader.join();
+        return output();
     }
 
     /** Waits until it is ready; returns the address of {@code /sync}. */

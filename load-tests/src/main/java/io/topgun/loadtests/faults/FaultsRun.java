@@ -31,8 +31,10 @@ public final class FaultsRun {
      *
      * @param kills how often a node is killed in a trial, if that is among the faults; the others come once
      * @param warmUp how long clients write in a trial before its first fault
+     * @param hasChurn whether each fault is made while one more node joins, and again while it leaves
      */
-    public record Setup(int nodes, Load load, long seed, Set<Fault> faults, int kills, Duration warmUp) {
+    public record Setup(
+            int nodes, Load load, long seed, Set<Fault> faults, int kills, Duration warmUp, boolean hasChurn) {
         public Setup {
             faults = Set.copyOf(faults);
         }
@@ -111,8 +113,10 @@ public final class FaultsRun {
     private void run(Trial trial, long trialSeed, Set<Fault> faults, long end)
             throws IOException, InterruptedException {
         trial.start(setup.warmUp());
-        for (Schedule.Step step : Schedule.shuffled(trialSeed, faults, setup.kills(), setup.nodes())) {
-            if (wrong > 0 || (System.nanoTime() >= end && lines.keySet().containsAll(faults))) {
+        List<Schedule.Step> steps = Schedule.shuffled(trialSeed, faults, setup.kills(), setup.nodes());
+        for (Schedule.Step step : setup.hasChurn() ? Schedule.churned(steps) : steps) {
+            boolean isOver = System.nanoTime() >= end && lines.keySet().containsAll(faults);
+            if (wrong > 0 || (isOver && step.churn() != Schedule.Churn.LEAVING)) {
                 break;
             }
             out.print("  " + step);

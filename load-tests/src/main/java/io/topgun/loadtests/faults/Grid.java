@@ -24,6 +24,7 @@ final class Grid implements AutoCloseable {
     private final Path directory;
     private final Optional<Duration> retention;
     private final List<Victim> nodes = new CopyOnWriteArrayList<>();
+    private boolean isLastLeaving;
 
     /** So many nodes, not yet started: the first founds the cluster, the others join it. What was removed they remember for so long, or 30 days. */
     Grid(Path directory, int count, Optional<Duration> retention) throws IOException {
@@ -43,9 +44,44 @@ final class Grid implements AutoCloseable {
         return node;
     }
 
-    /** Takes the last one out, that has stopped. */
-    void removeLast() throws IOException {
-        nodes.remove(nodes.size() - 1).close();
+    /** Takes the last one out, that has stopped, with its disk: the next of its number must not bring back what it failed to hand over. */
+    void removeLast() throws IOException, InterruptedException {
+        Victim last = nodes.removeLast();
+        last.close();
+        Tool.run("rm", "-rf", last.data().toString());
+    }
+
+    /** Asks the last one to leave; it is among the nodes, and suffers with them, until the grid is next awaited. */
+    void dismissLast() throws InterruptedException {
+        nodes.getLast().leave();
+        isLastLeaving = true;
+    }
+
+    /** As an operator does: who has left is gone with its disk, who was kept from handing over is started again. */
+    private void awaitLeaving() throws IOException, InterruptedException {
+        Victim last = nodes.getLast();
+        if (isLastLeaving && !last.isRunning()) {
+            last.terminate();
+            if (last.hasLeft()) {
+                removeLast();
+            } else {
+                last.restart();
+            }
+        }
+        isLastLeaving = false;
+    }
+
+    /** Waits until every node has a live replica: the rest of a new one's share is on its way then. */
+    void awaitFirstReplicas() throws InterruptedException {
+        long end = System.nanoTime() + WHOLE_WITHIN.toNanos();
+        while (status(nodes.getFirst())
+                .filter(status -> status.members() == nodes.size() && status.leastHeld() > 0)
+                .isEmpty()) {
+            if (System.nanoTime() > end) {
+                throw new IllegalStateException("A node has no replica after " + WHOLE_WITHIN);
+            }
+            Thread.sleep(POLL_MS);
+        }
     }
 
     boolean isOne() {
@@ -76,7 +112,8 @@ final class Grid implements AutoCloseable {
     }
 
     /** Waits until every node is there and says that it is ready. */
-    void awaitWhole() throws InterruptedException {
+    void awaitWhole() throws IOException, InterruptedException {
+        awaitLeaving();
         long end = System.nanoTime() + WHOLE_WITHIN.toNanos();
         for (Victim node : nodes) {
             while (!isWhole(node)) {

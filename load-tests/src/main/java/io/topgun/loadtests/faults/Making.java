@@ -19,6 +19,9 @@ final class Making {
     private static final int ROOM_MS = 7_000;
 
     private static final Duration TROUBLE_WITHIN = Duration.ofSeconds(30);
+    /** About how long a node takes to leave; a fault comes somewhere in that time. */
+    private static final int CHURN_MS = 2_000;
+
     private static final int NODES_ADDED = 2;
     private static final int IMBALANCE_PERCENT_MAX = 10;
     private static final Duration BALANCED_WITHIN = Duration.ofSeconds(60);
@@ -66,6 +69,43 @@ final class Making {
 
     /** Makes a fault and heals it; whether nobody has written since all nodes were started anew. */
     boolean make(Schedule.Step step) throws IOException, InterruptedException {
+        switch (step.churn()) {
+            case NONE -> makeAndHeal(step);
+            case JOINING -> whileJoining(step);
+            case LEAVING -> whileLeaving(step);
+        }
+        clients.watch(grid.addresses());
+        return step.fault() == Fault.KILL_ALL
+                || (grid.isOne()
+                        && switch (step.fault()) {
+                            case KILL, TERM, DISK_FULL, SYNC_ERROR -> true;
+                            default -> false;
+                        });
+    }
+
+    private void whileJoining(Schedule.Step step) throws IOException, InterruptedException {
+        Victim joining = grid.add();
+        joining.start(joining.data(), step.snapshotEvery());
+        grid.awaitFirstReplicas();
+        hold(step.holdMs() % CHURN_MS);
+        makeAndHeal(step);
+        awaitBalance("behind the fault " + grid.nodes().size() + " nodes", System.nanoTime());
+    }
+
+    private void whileLeaving(Schedule.Step step) throws IOException, InterruptedException {
+        Victim leaving = grid.nodes().getLast();
+        grid.dismissLast();
+        hold(step.holdMs() % CHURN_MS);
+        makeAndHeal(step);
+        if (grid.nodes().contains(leaving)) {
+            figures.add(leaving + " was kept from leaving, and started again");
+            grid.dismissLast();
+            grid.awaitWhole();
+            clients.require(!grid.nodes().contains(leaving), leaving + " cannot leave");
+        }
+    }
+
+    private void makeAndHeal(Schedule.Step step) throws IOException, InterruptedException {
         Victim node = grid.nodes().get(step.node());
         switch (step.fault()) {
             case KILL -> {
@@ -95,7 +135,8 @@ final class Making {
                 start(node, step);
             }
             case ROLLING -> {
-                for (Victim each : grid.nodes()) {
+                for (int i = 0; i < grid.nodes().size(); i++) { // the last may leave meanwhile
+                    Victim each = grid.nodes().get(i);
                     terminate(each);
                     start(each, step);
                 }
@@ -125,13 +166,6 @@ final class Making {
             case SCALE -> scale(step);
         }
         grid.awaitWhole();
-        clients.watch(grid.addresses());
-        return step.fault() == Fault.KILL_ALL
-                || (grid.isOne()
-                        && switch (step.fault()) {
-                            case KILL, TERM, DISK_FULL, SYNC_ERROR -> true;
-                            default -> false;
-                        });
     }
 
     /** As nobody may write before a node without others is checked, lest what it lost be written over. */
@@ -160,7 +194,7 @@ final class Making {
     private void killAll(Schedule.Step step) throws IOException, InterruptedException {
         List<String> kill = new ArrayList<>(List.of("kill", "-KILL"));
         grid.nodes().forEach(node -> kill.add(Long.toString(node.pid())));
-        Tool.run(kill.toArray(String[]::new));
+        Tool.succeeds(kill.toArray(String[]::new)); // one that leaves may have ended
         for (Victim node : grid.nodes()) {
             node.kill();
         }
@@ -305,7 +339,7 @@ final class Making {
     }
 
     /** Waits until all replicas are live and evenly spread, counted from the start, or the stop, of a process. */
-    private void awaitBalance(String with, long beganNanos) throws InterruptedException {
+    private void awaitBalance(String with, long beganNanos) throws IOException, InterruptedException {
         grid.awaitWhole();
         Duration whole = Duration.ofNanos(System.nanoTime() - beganNanos);
         while (grid.imbalancePercent().orElse(100) > IMBALANCE_PERCENT_MAX) {

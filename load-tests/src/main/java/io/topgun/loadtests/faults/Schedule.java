@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** The faults of one trial and when they are made: the same for the same seed. */
 final class Schedule {
@@ -25,6 +26,13 @@ final class Schedule {
         ACKNOWLEDGED
     }
 
+    /** What one more node does while a fault is made. */
+    enum Churn {
+        NONE,
+        JOINING,
+        LEAVING
+    }
+
     /**
      * One fault.
      *
@@ -36,12 +44,24 @@ final class Schedule {
      * @param snapshotEvery after so many events a node takes snapshots that is started by this step
      */
     record Step(
-            Fault fault, int node, Moment moment, int acknowledgements, int delayMs, int holdMs, int snapshotEvery) {
+            Fault fault,
+            int node,
+            Moment moment,
+            int acknowledgements,
+            int delayMs,
+            int holdMs,
+            int snapshotEvery,
+            Churn churn) {
+        Step with(Churn other) {
+            return new Step(fault, node, moment, acknowledgements, delayMs, holdMs, snapshotEvery, other);
+        }
+
         @Override
         public String toString() {
             String when = fault == Fault.KILL ? " " + moment : "";
-            return "%s%s of node %d after %d acknowledgements and %d ms"
-                    .formatted(fault, when, node + 1, acknowledgements, delayMs);
+            String meanwhile = churn == Churn.NONE ? "" : ", another one " + churn;
+            return "%s%s of node %d after %d acknowledgements and %d ms%s"
+                    .formatted(fault, when, node + 1, acknowledgements, delayMs, meanwhile);
         }
     }
 
@@ -57,6 +77,15 @@ final class Schedule {
         return steps(random, all, nodes);
     }
 
+    /** Each step twice, while one more node joins and while it leaves; but for those that measure how nodes come and go. */
+    static List<Step> churned(List<Step> steps) {
+        return steps.stream()
+                .flatMap(step -> step.fault() == Fault.SCALE || step.fault() == Fault.BEHIND
+                        ? Stream.of(step)
+                        : Stream.of(step.with(Churn.JOINING), step.with(Churn.LEAVING)))
+                .toList();
+    }
+
     /** These faults in their order; moments and the snapshots' distance go round, so that they meet. */
     static List<Step> steps(Random random, List<Fault> faults, int nodes) {
         List<Step> steps = new ArrayList<>();
@@ -68,7 +97,15 @@ final class Schedule {
                     steps.size() % 4 == 0 ? 3 : 10 + random.nextInt(200); // 3: so that a kill falls into one
             int holdMs = HOLDS_MS[random.nextInt(HOLDS_MS.length)] + random.nextInt(2_000);
             int acknowledgements = 1 + random.nextInt(ACKNOWLEDGEMENTS_MAX);
-            steps.add(new Step(fault, random.nextInt(nodes), moment, acknowledgements, delayMs, holdMs, snapshotEvery));
+            steps.add(new Step(
+                    fault,
+                    random.nextInt(nodes),
+                    moment,
+                    acknowledgements,
+                    delayMs,
+                    holdMs,
+                    snapshotEvery,
+                    Churn.NONE));
         }
         return steps;
     }

@@ -24,6 +24,8 @@ final class Victim implements AutoCloseable {
     /** A node ends with it when the others went on without it. */
     private static final int DOWNED = 3;
 
+    private static final int TERMINATED = 128 + 15;
+
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
     /** Below those that the kernel gives to clients, and others for each run. */
     private static final int PORTS_FROM =
@@ -179,6 +181,23 @@ final class Victim implements AutoCloseable {
         mayRun = false;
         process().kill();
         FakeClock.forget(pid());
+    }
+
+    /** Asks it to stop, and does not wait. */
+    synchronized void leave() throws InterruptedException {
+        mayRun = false;
+        process().terminate(Duration.ZERO);
+    }
+
+    /** Whether it has ended as it was asked to, and has not said that its disk is still needed. */
+    synchronized boolean hasLeft() throws InterruptedException {
+        return process().exitCode().orElse(0) == TERMINATED
+                && !process().lastWords().contains("keep its disk");
+    }
+
+    /** Starts it as it was started last. */
+    synchronized void restart() throws IOException {
+        start(disk, snapshotEvery);
     }
 
     void terminate() throws IOException, InterruptedException {

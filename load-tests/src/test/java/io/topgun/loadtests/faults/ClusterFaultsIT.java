@@ -30,7 +30,8 @@ final class ClusterFaultsIT {
         boolean isSound = code.isPresent()
                 ? code.getAsInt() == 0
                 : new FaultsRun(
-                                new FaultsRun.Setup(3, new Load(8, 0), seed, Fault.parse(FAULTS), 4, Duration.ZERO),
+                                new FaultsRun.Setup(
+                                        3, new Load(8, 0), seed, Fault.parse(FAULTS), 4, Duration.ZERO, false),
                                 System.out)
                         .run(directory, TIME);
         assertEquals(true, isSound, () -> "seed " + seed);

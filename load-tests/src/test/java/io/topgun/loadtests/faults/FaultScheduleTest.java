@@ -4,11 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class FaultScheduleTest {
+    @Test
+    void shouldMakeAFaultWhileANodeJoinsAndAgainWhileItLeaves() {
+        List<Schedule.Step> steps = Schedule.steps(new Random(1), List.of(Fault.WIPE, Fault.SCALE), 3);
+
+        assertEquals(
+                List.of("wipe JOINING", "wipe LEAVING", "scale NONE"),
+                Schedule.churned(steps).stream()
+                        .map(step -> step.fault() + " " + step.churn())
+                        .toList());
+    }
+
     /** So that a run that is short of time has made each of them. */
     @Test
     void shouldMakeEachFaultOnceBeforeAnyIsMadeAgain() {
