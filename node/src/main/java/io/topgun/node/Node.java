@@ -297,6 +297,18 @@ final class Node {
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                         "leave",
                         () -> leave(settings.cluster(), locks));
+        CoordinatedShutdown.get(system)
+                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::tellWhatIsLeft);
+    }
+
+    /** Who scales down deletes the disk next. */
+    private CompletionStage<Done> tellWhatIsLeft() {
+        return readiness.notHandedOver().thenApply(partitions -> {
+            if (partitions > 0) {
+                LOG.warn("This node has not handed over {} partitions: keep its disk, and start it again", partitions);
+            }
+            return Done.getInstance();
+        });
     }
 
     /** Tells that this node goes, and waits until the others can do without it; not if they go on without it already. */

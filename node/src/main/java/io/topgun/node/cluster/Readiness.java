@@ -24,6 +24,9 @@ public final class Readiness {
     private final Supplier<Awaited> awaited;
     private final CompletionStage<Void> whenSettled;
 
+    /** Whether this node leaves a cluster that goes on; one that is cut off sees none any more in the end. */
+    private volatile boolean othersStay;
+
     /**
      * The readiness of a node that starts.
      *
@@ -118,12 +121,30 @@ public final class Readiness {
         if (directory.view().nodes().size() == 1) {
             return CompletableFuture.completedFuture(null);
         }
+        ClusterView before = directory.view();
         // First those that leave at the same time are heard of: each would count on the other.
-        return CompletableFuture.runAsync(() -> {}, HEARD)
+        return CompletableFuture.runAsync(() -> othersStay = othersStay(before, directory.view()), HEARD)
                 .thenCompose(heard -> when(Readiness::isDispensable))
                 .thenApply(dispensable -> true)
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
                 .thenAccept(Readiness::warn);
+    }
+
+    private static boolean othersStay(ClusterView before, ClusterView now) {
+        return before.nodes().stream()
+                .filter(node -> !node.id().equals(before.self()))
+                .anyMatch(node -> !now.node(node.id()).orElse(node).isLeaving());
+    }
+
+    /** Of how many partitions a node that has left may have what those who stay have not, once its replicas have ended. */
+    public CompletionStage<Integer> notHandedOver() {
+        if (!othersStay) {
+            return CompletableFuture.completedFuture(0);
+        }
+        return when(view -> view.own(ReplicaState::isRunning) == 0)
+                .thenApply(ended -> true)
+                .completeOnTimeout(false, 2, TimeUnit.SECONDS)
+                .thenApply(ended -> directory.view().own(state -> state.isRunning() || state == ReplicaState.STORED));
     }
 
     private static void warn(boolean isDispensable) {

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first of some nodes looks whether it is ready, and whether it may go. */
 class ReadinessTest {
@@ -143,6 +145,20 @@ class ReadinessTest {
         assertThrows(TimeoutException.class, () -> leave.get(2, TimeUnit.SECONDS), "only one that stays has them");
         nodes.set(node(1, true, live), node(2, true, live), node(3, false, live), node(4, false, live));
         leave.get(20, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void shouldTellWhatItHasNotHandedOverWhenItIsCutOffUnlessAllStop(boolean isOtherLeaving, int told) {
+        Replicas live = all(ReplicaState.LIVE);
+        nodes.set(node(1, true, live), node(2, isOtherLeaving, live).reachable(false));
+        Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
+        readiness.whenDispensable(LONG_MS).toCompletableFuture().join();
+
+        CompletableFuture<Integer> left = readiness.notHandedOver().toCompletableFuture();
+        nodes.set(node(1, true, all(ReplicaState.HANDED_OVER).with(7, ReplicaState.STORED)));
+
+        assertEquals(told, left.join());
     }
 
     @Test
