@@ -60,9 +60,10 @@
     <surefire.version>3.5.6</surefire.version>
     <palantir.version>2.101.0</palantir.version>
 
-    <!-- The 24+ flag is unknown to 21, which the first option makes harmless. -->
+    <!-- The 24+ flag is unknown to 21, which the first option makes harmless. Most tests are over before the
+         optimizing compiler would have paid for itself. -->
     <test.jvm>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow
-      --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xmx1g -Xshare:auto</test.jvm>
+      --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Xshare:auto</test.jvm>
     <!-- Where a started node is found by the tests that run a real process. -->
     <topgun.root>${maven.multiModuleProjectDirectory}</topgun.root>
   </properties>
