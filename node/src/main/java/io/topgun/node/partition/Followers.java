@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** The siblings that follow a replica: what they ask for, what they have, and who waits until one of them has something. */
 final class Followers {
@@ -98,11 +99,11 @@ final class Followers {
         }
     }
 
-    /** When the first who waits gives up; empty if nobody waits. */
-    OptionalLong nextDeadlineMs() {
+    /** How long until the first who waits gives up; empty if nobody waits. */
+    OptionalLong waitMs(LongSupplier nowMs) {
         return waiting.isEmpty()
                 ? OptionalLong.empty()
-                : OptionalLong.of(waiting.element().deadlineMs());
+                : OptionalLong.of(Math.max(1, waiting.element().deadlineMs() - nowMs.getAsLong()));
     }
 
     /** Ends all waiting. */

@@ -137,6 +137,11 @@ final class Following {
         }
     }
 
+    /** Whether a sibling is compared with that cannot be followed before. */
+    boolean isComparing() {
+        return sources.values().stream().anyMatch(source -> source.phase == Phase.COMPARING);
+    }
+
     /** The siblings that run. */
     List<NodeId> running() {
         return List.copyOf(sources.keySet());
@@ -330,8 +335,7 @@ final class Following {
             source.isWhole = true;
             return Optional.of(follow(source, state, nowMs));
         }
-        if (source.phase == Phase.UNKNOWN
-                && sources.values().stream().noneMatch(other -> other.phase == Phase.COMPARING)) {
+        if (source.phase == Phase.UNKNOWN && !isComparing()) {
             source.phase = Phase.COMPARING;
             return Optional.of(new Ask.Compare(source.sibling));
         }

@@ -23,13 +23,16 @@ final class HandOver {
     private long owedSeq;
 
     private boolean isBegun;
+    private boolean wasLive;
 
     HandOver(int partition, ReplicaPorts ports) {
         this.partition = partition;
         this.ports = ports;
     }
 
-    void begin(PartitionState state) {
+    /** @param isLive of a replica that is not, heirs take nothing that may be stale: its disk is to be read again */
+    void begin(PartitionState state, boolean isLive) {
+        wasLive = isLive;
         isBegun = true;
         owedSeq = state.seenSeq();
         ask(state);
@@ -85,6 +88,7 @@ final class HandOver {
         long storeId = ports.directory().view().own().storeId();
         boolean isNoted = state.isBlank() || state.isHandedOver(storeId);
         boolean isDispensable = !isNoted
+                && wasLive
                 && ports.storeFault().get().isEmpty()
                 && heirs().stream().anyMatch(heir -> hasAll(heir, state));
         return isDispensable ? List.of(new Event.HandedOver(storeId)) : List.of();

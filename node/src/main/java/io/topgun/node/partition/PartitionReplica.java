@@ -303,7 +303,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         if (replicator.handOver().isBegun()) {
             return end(state); // its time is over
         }
-        replicator.handOver().begin(state);
+        replicator.handOver().begin(state, replicator.isLive());
         if (replicator.isHandedOver(state)) {
             return end(state);
         }
@@ -313,8 +313,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     }
 
     private Effect<Event, PartitionState> end(PartitionState state) {
-        // Of one that is not live the heirs take nothing that may be stale.
-        List<Event> note = replicator.isLive() ? replicator.handOver().lastNote(state) : List.of();
+        List<Event> note = replicator.handOver().lastNote(state);
         return note.isEmpty() ? Effect().stop() : persist(note, applied -> {}).thenStop();
     }
 

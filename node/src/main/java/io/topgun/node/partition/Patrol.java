@@ -35,6 +35,10 @@ final class Patrol {
         asking.add(who);
     }
 
+    boolean isAskedBy(NodeId who) {
+        return asking.contains(who);
+    }
+
     /** One who has asked, and waits. */
     Optional<Sibling> nextAsking() {
         return asking.isEmpty() // as behind nearly every shipment

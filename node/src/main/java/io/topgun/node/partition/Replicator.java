@@ -138,7 +138,10 @@ final class Replicator {
                 }
             }
             case Replication.Compare compare -> onCompare(compare.with(), state);
-            case Replication.Compared compared -> handOver.on(compared, state);
+            case Replication.Compared compared -> {
+                shipping.followers().acknowledge(compared.who(), compared.seq());
+                handOver.on(compared, state);
+            }
             case Replication.RootsTold(Roots roots) ->
                 outcome = compare(roots.tag(), one -> one.on(roots, state), state);
             case Replication.CellsTold(ReadReply reply) ->
@@ -186,11 +189,15 @@ final class Replicator {
         return new Outcome(note(state), noted -> {});
     }
 
+    /** A patrol that has stalled gives way to who hands over. */
     private void onCompare(NodeId with, PartitionState state) {
         patrol.askedBy(with);
         comparison
                 .filter(one -> one.isStalled(steadyMs.getAsLong()))
-                .ifPresent(one -> onLate(one, one.with().id().equals(with), state));
+                .ifPresent(one -> onLate(
+                        one,
+                        following.isComparing() || patrol.isAskedBy(one.with().id()),
+                        state));
         act(List.of(), state);
     }
 
@@ -390,9 +397,6 @@ final class Replicator {
 
     /** For how long nobody has to look after those who wait; empty if nobody waits. */
     OptionalLong waitMs() {
-        OptionalLong deadline = shipping.followers().nextDeadlineMs();
-        return deadline.isEmpty()
-                ? deadline
-                : OptionalLong.of(Math.max(1, deadline.getAsLong() - steadyMs.getAsLong()));
+        return shipping.followers().waitMs(steadyMs);
     }
 }

@@ -42,6 +42,15 @@ class ExchangeSerializerTest {
     }
 
     @Test
+    void shouldTellAtTheEndOfAQuestionThatItAcknowledgesNothing() {
+        ExchangePost post = new ExchangePost(TO, 270, new Replication.Follow(WHO, FROM, true, 1 << 18, true));
+        byte[] bytes = SERIALIZER.toBinary(post);
+        assertArrayEquals(
+                SERIALIZER.toBinary(new ExchangePost(TO, 270, FOLLOW)), Arrays.copyOf(bytes, bytes.length - 1));
+        assertEquals(post, SERIALIZER.fromBinary(bytes, "F1"));
+    }
+
+    @Test
     void shouldReadAndWriteAShipment() {
         ExchangePost post = new ExchangePost(TO, 0, SHIPMENT);
         byte[] bytes = SERIALIZER.toBinary(post);

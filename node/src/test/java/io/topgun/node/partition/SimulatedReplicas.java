@@ -157,7 +157,7 @@ final class SimulatedReplicas {
 
         /** It is to stop once others have everything. */
         void handOver() {
-            replicator.ifPresent(one -> one.handOver().begin(state));
+            replicator.ifPresent(one -> one.handOver().begin(state, one.isLive()));
         }
 
         boolean takesWrites() {
