@@ -298,17 +298,23 @@ final class Node {
                         "leave",
                         () -> leave(settings.cluster(), locks));
         CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::tellWhatIsLeft);
+                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::left);
     }
 
     /** Who scales down deletes the disk next. */
-    private CompletionStage<Done> tellWhatIsLeft() {
-        return readiness.notHandedOver().thenApply(partitions -> {
-            if (partitions > 0) {
-                LOG.warn("This node has not handed over {} partitions: keep its disk, and start it again", partitions);
-            }
-            return Done.getInstance();
-        });
+    private static void tellWhatIsLeft(int partitions) {
+        if (partitions == 0) {
+            LOG.info("This node has handed over all that it had");
+        } else {
+            LOG.warn("This node has not handed over {} partitions: keep its disk, and start it again", partitions);
+        }
+    }
+
+    private CompletionStage<Done> left() {
+        return readiness
+                .notHandedOver()
+                .thenAccept(partitions -> partitions.ifPresent(Node::tellWhatIsLeft))
+                .thenApply(told -> Done.getInstance());
     }
 
     /** Tells that this node goes, and waits until the others can do without it; not if they go on without it already. */

@@ -87,7 +87,7 @@ class ClusterIT {
                     await().atMost(PATIENCE).untilAsserted(() -> assertEquals(List.of(), writer.lost(again.port())));
                     second.terminate();
                     assertEquals(128 + 15, second.exitCode(40), second.output());
-                    assertFalse(second.output().contains("keep its disk"), second.output());
+                    assertTrue(second.output().contains("has handed over all"), second.output());
                     awaitLive(2, first, again);
                     assertHeldByOneAtATime(hold, "http://127.0.0.1:" + first.port());
                 }

@@ -60,7 +60,7 @@ final class Grid implements AutoCloseable {
     /** As an operator does: who has left is gone with its disk, who was kept from handing over is started again. */
     private void awaitLeaving() throws IOException, InterruptedException {
         Victim last = nodes.getLast();
-        if (isLastLeaving && !last.isRunning()) {
+        if (isLastLeaving) {
             last.terminate();
             if (last.hasLeft()) {
                 removeLast();
@@ -90,6 +90,11 @@ final class Grid implements AutoCloseable {
 
     List<Victim> nodes() {
         return List.copyOf(nodes);
+    }
+
+    /** All that were not asked to leave. */
+    List<Victim> staying() {
+        return isLastLeaving ? others(nodes.getLast()) : nodes();
     }
 
     /** All but one. */

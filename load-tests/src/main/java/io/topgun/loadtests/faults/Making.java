@@ -69,10 +69,15 @@ final class Making {
 
     /** Makes a fault and heals it; whether nobody has written since all nodes were started anew. */
     boolean make(Schedule.Step step) throws IOException, InterruptedException {
+        Victim last = grid.nodes().getLast();
+        if (step.fault() != Fault.DISK_FULL) { // that one moves a node to a small disk first
+            churn(step);
+        }
+        makeAndHeal(step);
         switch (step.churn()) {
-            case NONE -> makeAndHeal(step);
-            case JOINING -> whileJoining(step);
-            case LEAVING -> whileLeaving(step);
+            case NONE -> {}
+            case JOINING -> awaitBalance("behind the fault " + grid.nodes().size() + " nodes", System.nanoTime());
+            case LEAVING -> awaitGone(last);
         }
         clients.watch(grid.addresses());
         return step.fault() == Fault.KILL_ALL
@@ -83,20 +88,23 @@ final class Making {
                         });
     }
 
-    private void whileJoining(Schedule.Step step) throws IOException, InterruptedException {
-        Victim joining = grid.add();
-        joining.start(joining.data(), step.snapshotEvery());
-        grid.awaitFirstReplicas();
+    /** Returns in the midst of a join or a leave, if the step has one. */
+    private void churn(Schedule.Step step) throws IOException, InterruptedException {
+        switch (step.churn()) {
+            case NONE -> {
+                return;
+            }
+            case JOINING -> {
+                Victim joining = grid.add();
+                joining.start(joining.data(), step.snapshotEvery());
+                grid.awaitFirstReplicas();
+            }
+            case LEAVING -> grid.dismissLast();
+        }
         hold(step.holdMs() % CHURN_MS);
-        makeAndHeal(step);
-        awaitBalance("behind the fault " + grid.nodes().size() + " nodes", System.nanoTime());
     }
 
-    private void whileLeaving(Schedule.Step step) throws IOException, InterruptedException {
-        Victim leaving = grid.nodes().getLast();
-        grid.dismissLast();
-        hold(step.holdMs() % CHURN_MS);
-        makeAndHeal(step);
+    private void awaitGone(Victim leaving) throws IOException, InterruptedException {
         if (grid.nodes().contains(leaving)) {
             figures.add(leaving + " was kept from leaving, and started again");
             grid.dismissLast();
@@ -135,8 +143,7 @@ final class Making {
                 start(node, step);
             }
             case ROLLING -> {
-                for (int i = 0; i < grid.nodes().size(); i++) { // the last may leave meanwhile
-                    Victim each = grid.nodes().get(i);
+                for (Victim each : grid.staying()) {
                     terminate(each);
                     start(each, step);
                 }
@@ -202,7 +209,7 @@ final class Making {
         if (!grid.isOne() && step.holdMs() % 2 == 0) {
             loseDisk(grid.nodes().get(step.node()));
         }
-        for (Victim node : grid.nodes()) {
+        for (Victim node : grid.staying()) {
             node.start(node.data(), step.snapshotEvery());
         }
     }
@@ -256,6 +263,7 @@ final class Making {
             grid.awaitWhole();
             clients.open(grid.addresses());
             clients.awaitAcknowledgements(1);
+            churn(step);
             disk.fill();
             awaitTrouble(step);
             // One that is alone would have its clients compare what was away for a moment, which its checks take for a

@@ -189,10 +189,10 @@ final class Victim implements AutoCloseable {
         process().terminate(Duration.ZERO);
     }
 
-    /** Whether it has ended as it was asked to, and has not said that its disk is still needed. */
+    /** Whether it has ended as it was asked to, and has said that others have what is on its disk. */
     synchronized boolean hasLeft() throws InterruptedException {
         return process().exitCode().orElse(0) == TERMINATED
-                && !process().lastWords().contains("keep its disk");
+                && process().lastWords().contains("has handed over all");
     }
 
     /** Starts it as it was started last. */

@@ -2,6 +2,7 @@ package io.topgun.node.cluster;
 
 import io.topgun.crdt.Partitions;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -136,15 +137,19 @@ public final class Readiness {
                 .anyMatch(node -> !now.node(node.id()).orElse(node).isLeaving());
     }
 
-    /** Of how many partitions a node that has left may have what those who stay have not, once its replicas have ended. */
-    public CompletionStage<Integer> notHandedOver() {
+    /**
+     * Of how many partitions a node that has left may have what those who stay have not, once its replicas have ended; empty if it knows
+     * of nobody who stays.
+     */
+    public CompletionStage<OptionalInt> notHandedOver() {
         if (!othersStay) {
-            return CompletableFuture.completedFuture(0);
+            return CompletableFuture.completedFuture(OptionalInt.empty());
         }
         return when(view -> view.own(ReplicaState::isRunning) == 0)
                 .thenApply(ended -> true)
                 .completeOnTimeout(false, 2, TimeUnit.SECONDS)
-                .thenApply(ended -> directory.view().own(state -> state.isRunning() || state == ReplicaState.STORED));
+                .thenApply(ended -> directory.view().own(state -> state.isRunning() || state == ReplicaState.STORED))
+                .thenApply(OptionalInt::of);
     }
 
     private static void warn(boolean isDispensable) {

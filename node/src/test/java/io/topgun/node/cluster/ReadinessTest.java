@@ -9,6 +9,7 @@ import io.topgun.crdt.Partitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first of some nodes looks whether it is ready, and whether it may go. */
 class ReadinessTest {
@@ -148,17 +149,17 @@ class ReadinessTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 1", "true, 0"})
-    void shouldTellWhatItHasNotHandedOverWhenItIsCutOffUnlessAllStop(boolean isOtherLeaving, int told) {
+    @ValueSource(booleans = {false, true})
+    void shouldTellWhatItHasNotHandedOverWhenItIsCutOffUnlessAllStop(boolean isOtherLeaving) {
         Replicas live = all(ReplicaState.LIVE);
         nodes.set(node(1, true, live), node(2, isOtherLeaving, live).reachable(false));
         Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
         readiness.whenDispensable(LONG_MS).toCompletableFuture().join();
 
-        CompletableFuture<Integer> left = readiness.notHandedOver().toCompletableFuture();
+        CompletableFuture<OptionalInt> left = readiness.notHandedOver().toCompletableFuture();
         nodes.set(node(1, true, all(ReplicaState.HANDED_OVER).with(7, ReplicaState.STORED)));
 
-        assertEquals(told, left.join());
+        assertEquals(isOtherLeaving ? OptionalInt.empty() : OptionalInt.of(1), left.join());
     }
 
     @Test
