@@ -38,6 +38,7 @@ public final class Main {
 
     /** Runs a command; exits with 2 if it is not one. */
     public static void main(String[] args) {
+        LogWithoutContext.choose();
         if (args.length == 0) {
             refuse(USAGE);
         } else {

@@ -15,9 +15,7 @@ public final class BlockCodec {
 
     /** The entries as a block alone. */
     public static byte[] toBytes(List<Entry> entries) {
-        CborWriter out = new CborWriter();
-        write(out, entries);
-        return out.toByteArray();
+        return BlockWriter.toBytes(entries);
     }
 
     /** Reads a block alone, as {@link #read(CborReader)} does. */

@@ -7,7 +7,7 @@ import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,31 +16,51 @@ import java.util.Map;
  * first use; then the tables are written, and the cells behind them.
  */
 final class BlockWriter implements CellForm.Out {
+    /** Of a cell beside its key and its values, about: heads, stamp, numbers of names. */
+    private static final int CELL_BYTES = 32;
+
     private final CborWriter body;
     private final long baseMs;
-    private final Map<String, Integer> writers = new HashMap<>();
-    private final Map<String, Integer> names = new HashMap<>();
-    private final CborWriter writerTexts = new CborWriter(64);
-    private final CborWriter nameTexts = new CborWriter(128);
+    private final Map<String, Integer> writers = new LinkedHashMap<>();
+    private final Map<String, Integer> names = new LinkedHashMap<>();
     private int sections;
-
     private String lastWriter = "";
     private int lastWriterIndex;
     private String[] lastNames = {};
     private int[] lastIndices = {};
 
     private BlockWriter(List<Entry> entries) {
-        this.body = new CborWriter(64 + 48 * entries.size());
-        this.baseMs = leastMs(entries);
+        long least = entries.isEmpty() ? 0 : Long.MAX_VALUE;
+        int bytes = CELL_BYTES;
+        for (Entry entry : entries) {
+            least = Math.min(least, leastMs(entry.cell()));
+            bytes = Math.addExact(bytes, CELL_BYTES + entry.key().length() + valueBytes(entry.cell()));
+        }
+        this.baseMs = least;
+        this.body = new CborWriter(bytes);
+        cells(entries);
     }
 
     static void write(CborWriter out, List<Entry> entries) {
         BlockWriter block = new BlockWriter(entries);
-        block.cells(entries);
-        out.array(3 + 2 * block.sections);
-        out.array(block.writers.size()).raw(block.writerTexts.buffer(), 0, block.writerTexts.size());
-        out.array(block.names.size()).raw(block.nameTexts.buffer(), 0, block.nameTexts.size());
-        out.integer(block.baseMs).raw(block.body.buffer(), 0, block.body.size());
+        block.head(out).raw(block.body.buffer(), 0, block.body.size());
+    }
+
+    static byte[] toBytes(List<Entry> entries) {
+        BlockWriter block = new BlockWriter(entries);
+        CborWriter head = block.head(new CborWriter(128));
+        byte[] bytes = Arrays.copyOf(head.buffer(), head.size() + block.body.size());
+        System.arraycopy(block.body.buffer(), 0, bytes, head.size(), block.body.size());
+        return bytes;
+    }
+
+    private CborWriter head(CborWriter out) {
+        out.array(3 + 2 * sections);
+        out.array(writers.size());
+        writers.keySet().forEach(out::text);
+        out.array(names.size());
+        names.keySet().forEach(out::text);
+        return out.integer(baseMs);
     }
 
     private void cells(List<Entry> entries) {
@@ -71,7 +91,7 @@ final class BlockWriter implements CellForm.Out {
     public void writer(CborWriter out, String writer) {
         if (writer != lastWriter) {
             lastWriter = writer;
-            lastWriterIndex = index(writers, writerTexts, writer);
+            lastWriterIndex = index(writers, writer);
         }
         out.integer(lastWriterIndex);
     }
@@ -79,26 +99,22 @@ final class BlockWriter implements CellForm.Out {
     @Override
     @SuppressWarnings("ReferenceEquality") // cells of one shape share the array
     public void name(CborWriter out, String[] names, int field) {
-        if (names != lastNames) {
-            lastNames = names;
+        if (names != lastNames && !Arrays.equals(names, lastNames)) {
             lastIndices = new int[names.length];
             Arrays.fill(lastIndices, -1);
         }
+        lastNames = names;
         int index = lastIndices[field];
         if (index < 0) {
-            index = index(this.names, nameTexts, names[field]);
+            index = index(this.names, names[field]);
             lastIndices[field] = index;
         }
         out.integer(index);
     }
 
-    private static int index(Map<String, Integer> table, CborWriter texts, String text) {
+    private static int index(Map<String, Integer> table, String text) {
         Integer known = table.putIfAbsent(text, table.size());
-        if (known != null) {
-            return known;
-        }
-        texts.text(text);
-        return table.size() - 1;
+        return known != null ? known : table.size() - 1;
     }
 
     @Override
@@ -106,12 +122,14 @@ final class BlockWriter implements CellForm.Out {
         return baseMs;
     }
 
-    private static long leastMs(List<Entry> entries) {
-        long least = Long.MAX_VALUE;
-        for (Entry entry : entries) {
-            least = Math.min(least, leastMs(entry.cell()));
-        }
-        return entries.isEmpty() ? 0 : least;
+    /** As far as that is known without a walk through the cell: the buffer grows for the rest. */
+    private static int valueBytes(Cell cell) {
+        return switch (cell) {
+            case ValueCell value -> value.value().isPresent() ? value.value().get().length : 0;
+            case FieldsCell fields -> fields.values().length + fields.size();
+            case OrCell or -> 0;
+            case CounterCell counter -> 0;
+        };
     }
 
     private static long leastMs(Cell cell) {

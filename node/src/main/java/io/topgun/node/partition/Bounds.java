@@ -93,7 +93,7 @@ final class Bounds {
     /** Size of an entry on the wire, near enough to bound a chunk. */
     static long approximateBytes(String key, Cell cell) {
         long values = switch (cell) {
-            case ValueCell value -> value.value().map(bytes -> bytes.length).orElse(0);
+            case ValueCell value -> value.value().isPresent() ? value.value().get().length : 0;
             case FieldsCell fields -> fields.values().length + 8L * fields.size();
             case OrCell or -> bytes(or);
             case CounterCell counter -> 16L + 16L * counter.shares().size();
