@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BackgroundErrorReason;
@@ -38,6 +39,9 @@ final class Database implements AutoCloseable {
     /** Tables of one memtable each that gather before they are merged into the level below. */
     private static final int LEVEL0_TABLES = 12;
 
+    /** Of an event's key: the length of the id and 14 bytes of it, or of a shorter one and the zeros that its number begins with. */
+    private static final int HINTED_KEY_BYTES = 16;
+
     private final Deque<AbstractNativeReference> opened = new ArrayDeque<>();
     private final RocksDB db;
     private final Map<Column, ColumnFamilyHandle> families = new EnumMap<>(Column.class);
@@ -46,7 +50,7 @@ final class Database implements AutoCloseable {
         LRUCache cache = own(new LRUCache(settings.blockCacheBytes()));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Column column : Column.values())
-            descriptors.add(new ColumnFamilyDescriptor(column.family(), own(familyOptions(settings, cache))));
+            descriptors.add(new ColumnFamilyDescriptor(column.family(), own(familyOptions(column, settings, cache))));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             db = RocksDB.open(own(options(settings, own(new StaysFailed()))), dir.toString(), descriptors, handles);
@@ -112,8 +116,8 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private static ColumnFamilyOptions familyOptions(StoreSettings settings, LRUCache cache) {
-        return new ColumnFamilyOptions()
+    private static ColumnFamilyOptions familyOptions(Column column, StoreSettings settings, LRUCache cache) {
+        return (column == Column.EVENTS ? eventOptions() : new ColumnFamilyOptions())
                 .setWriteBufferSize(settings.writeBufferBytes())
                 // Many tables go down a level at a time: each time rewrites what is there already. The price, more
                 // places to look at, is paid by reads, which there are at recovery only.
@@ -125,6 +129,18 @@ final class Database implements AutoCloseable {
                         .setBlockCache(cache)
                         .setBlockSize(16 << 10)
                         .setFormatVersion(6));
+    }
+
+    /**
+     * An event goes right behind the last one of its id, so the memtable remembers that place instead of searching for it; ids that begin
+     * alike share one, which is slower and no less right. And most events are deleted before their first table is merged into others, so
+     * only those are compressed that are left then.
+     */
+    private static ColumnFamilyOptions eventOptions() {
+        Properties hints = new Properties(); // Java's API has no method for it
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:" + HINTED_KEY_BYTES);
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints))
+                .setCompressionPerLevel(List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
     }
 
     private <T extends AbstractNativeReference> T own(T resource) {

@@ -66,6 +66,21 @@ class StoreTest {
         }
     }
 
+    /** With hints where to insert them, RocksDB once lost the rows behind a deletion: its pull request 12558. */
+    @Test
+    void shouldKeepWhatIsAppendedBehindDeletionsAlsoOfIdsThatBeginAlike() {
+        List<String> ids = List.of("p", "one-long-beginning-b", "one-long-beginning-a");
+        for (long run = 0; run < 3; run++) {
+            long last = 2 * run;
+            try (TestStore store = new TestStore(dir)) { // with an empty memtable, so that a deletion comes first
+                ids.forEach(id -> await(store.deleteTo(id, last)));
+                ids.forEach(id -> await(store.append(id, last + 1, id + " a")));
+                ids.forEach(id -> await(store.append(id, last + 2, id + " b")));
+                ids.forEach(id -> assertEquals(List.of(id + " a", id + " b"), store.texts(id)));
+            }
+        }
+    }
+
     @Test
     void shouldKeepItsIdAndRaiseItsIncarnation() {
         StoreIdentity first;
