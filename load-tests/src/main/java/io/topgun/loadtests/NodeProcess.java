@@ -74,8 +74,10 @@ public final class NodeProcess implements AutoCloseable {
             throws IOException {
         List<String> args = new ArrayList<>(List.of("start", "--port", "0", "--data", data.toString()));
         args.addAll(flags);
+        List<String> ofNode = new ArrayList<>(List.of("@" + root().resolve("deploy/jvm.flags")));
+        ofNode.addAll(jvmFlags);
         ProcessBuilder builder =
-                new ProcessBuilder(command(jvmFlags, "io.topgun.node.Main", args)).redirectErrorStream(true);
+                new ProcessBuilder(command(ofNode, "io.topgun.node.Main", args)).redirectErrorStream(true);
         builder.environment().putAll(environment);
         return new NodeProcess(builder.start(), log);
     }
