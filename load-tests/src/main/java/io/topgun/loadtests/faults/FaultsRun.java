@@ -70,7 +70,7 @@ public final class FaultsRun {
             return false;
         }
         long end = System.nanoTime() + time.toNanos();
-        for (long trial = 0; wrong == 0 && System.nanoTime() < end; trial++) {
+        for (long trial = 0; wrong == 0 && (trial == 0 || System.nanoTime() < end); trial++) {
             out.println("trial " + trial);
             try {
                 run(directory.resolve("trial" + trial), setup.seed() + trial, faults, end);
