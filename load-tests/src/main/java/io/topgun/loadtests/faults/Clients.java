@@ -23,6 +23,7 @@ final class Clients implements AutoCloseable {
     private final Holds holds = new Holds();
     private final Gate writing = new Gate();
     private final Gate watching = new Gate();
+    private final Gate locking = new Gate();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<Future<Integer>> running = new ArrayList<>();
     private final List<Watcher> watchers = new ArrayList<>();
@@ -38,7 +39,7 @@ final class Clients implements AutoCloseable {
         }
         wantLocks = nodes >= MAJORITY_OF;
         for (int i = 0; wantLocks && i < HOLDERS; i++) {
-            begin(new Holder(watching, holds, i, random.nextLong()));
+            begin(new Holder(locking, holds, i, random.nextLong()));
         }
     }
 
@@ -85,9 +86,10 @@ final class Clients implements AutoCloseable {
         writing.open(nodes);
     }
 
-    /** Lets those come to these nodes who only read. */
+    /** Lets those come to these nodes who only read, or take locks. */
     void watch(List<URI> nodes) {
         watching.open(nodes);
+        locking.open(nodes);
     }
 
     /** Lets nobody connect. */
@@ -100,6 +102,11 @@ final class Clients implements AutoCloseable {
     void settle() throws InterruptedException {
         writing.settle();
         require(writing.awaitRest(load.writers(), WRITES_WITHIN.toMillis()), "Writes do not come to an end");
+    }
+
+    /** Lets nobody ask for another lock until the next {@link #watch}. */
+    void restLocks() {
+        locking.shut();
     }
 
     void awaitAcknowledgements(int more) throws InterruptedException {
@@ -131,6 +138,7 @@ final class Clients implements AutoCloseable {
     public void close() {
         writing.end();
         watching.end();
+        locking.end();
         threads.shutdownNow();
         threads.close();
     }

@@ -57,11 +57,12 @@ final class Holder implements Callable<Integer> {
                 .toArray(String[]::new);
         Collections.rotate(Arrays.asList(addresses), number);
         try (TopGunClient client = TopGunClient.connect(addresses)) {
-            for (int turn = 0; ; turn++) {
+            for (int turn = 0; gate.awaitWork(true).isPresent(); turn++) {
                 String lock = random.nextInt(LONG_HOLD_EVERY) == 0 ? LONG : "lock" + random.nextInt(LOCKS);
                 take(client, lock, "holder" + number + "-" + turn);
             }
         }
+        return 0;
     }
 
     private void take(TopGunClient client, String lock, String holder) throws InterruptedException {

@@ -309,7 +309,9 @@ final class Making {
     }
 
     private void fallBehind(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        clients.settle(); // so that the traffic is that of the changes
+        // So that the traffic is that of the changes, and the processors' time that of catching up.
+        clients.settle();
+        clients.restLocks();
         node.kill();
         Victim other = grid.others(node).get(0);
         Behind bulk = new Behind();
@@ -326,6 +328,7 @@ final class Making {
         figures.add(
                 "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes"
                         .formatted(bulk.writtenBytes(), ready.toMillis(), equal.toMillis(), network.counted()));
+        clients.holds().listen(); // nobody has asked meanwhile
     }
 
     private void scale(Schedule.Step step) throws IOException, InterruptedException {
