@@ -60,6 +60,7 @@ public final class Membership {
                 .toList();
         system.systemActorOf(
                 Islands.create(directory, known, greater -> giveWay(seeds, greater)), Islands.NAME, Props.empty());
+        LastVote.keep(system);
         Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());
         directory.listen(view -> disk.execute(() -> keepMembers(seeds, directory)));
         MemberNews news = new MemberNews();
