@@ -106,7 +106,7 @@ final class Trial implements AutoCloseable {
         history().hold();
         List<String> found = check(areAllNew ? Checker.Stores.RESTARTED : Checker.Stores.SAME);
         found.addAll(faults.takeFindings());
-        if (step.fault() == Fault.SCALE && leastLive.orElse(0) < LIVE_MIN) {
+        if (leastLive.orElse(0) < liveMin(step)) {
             found.add("placement: " + sampler.seen());
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - healedNanos);
@@ -134,6 +134,15 @@ final class Trial implements AutoCloseable {
                 history().longestWait(Level.REPLICATED),
                 equal,
                 figures);
+    }
+
+    /** A node that joins or leaves takes one replica of a partition for a while, and one that fails another. */
+    private static int liveMin(Schedule.Step step) {
+        return switch (step.fault()) {
+            case SCALE -> LIVE_MIN;
+            case KILL_ALL, KILL_TWO, HALVES, ONE_WAY -> 0; // more than one node may go
+            default -> step.churn() == Schedule.Churn.NONE ? 0 : LIVE_MIN - 1;
+        };
     }
 
     /** Lets every write come to its end, and checks. */
