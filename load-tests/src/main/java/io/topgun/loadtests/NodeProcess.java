@@ -74,10 +74,8 @@ public final class NodeProcess implements AutoCloseable {
             throws IOException {
         List<String> args = new ArrayList<>(List.of("start", "--port", "0", "--data", data.toString()));
         args.addAll(flags);
-        List<String> ofNode = new ArrayList<>(List.of("@" + root().resolve("deploy/jvm.flags")));
-        ofNode.addAll(jvmFlags);
         ProcessBuilder builder =
-                new ProcessBuilder(command(ofNode, "io.topgun.node.Main", args)).redirectErrorStream(true);
+                new ProcessBuilder(command(jvmFlags, "io.topgun.node.Main", args)).redirectErrorStream(true);
         builder.environment().putAll(environment);
         return new NodeProcess(builder.start(), log);
     }
@@ -114,6 +112,7 @@ public final class NodeProcess implements AutoCloseable {
         if (Runtime.version().feature() >= 25) {
             flags.add("-XX:+UseCompactObjectHeaders");
         }
+        flags.add("@" + root().resolve("deploy/jvm.flags").toAbsolutePath());
         if (hasLargePages()) {
             flags.add("-XX:+UseTransparentHugePages");
         }

@@ -14,7 +14,7 @@ public final class LogWithoutContext extends LogbackServiceProvider {
     private final MDCAdapter nothing = new NOPMDCAdapter();
 
     /** Makes it the log of this process; to be called before anybody asks for a logger. */
-    static void choose() {
+    public static void choose() {
         System.setProperty(LoggerFactory.PROVIDER_PROPERTY_KEY, LogWithoutContext.class.getName());
         System.setProperty(Reporter.SLF4J_INTERNAL_VERBOSITY_KEY, "WARN"); // else it tells that it was chosen
     }

@@ -2,6 +2,7 @@ package io.topgun.node.lines;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Partitions;
+import io.topgun.node.LogWithoutContext;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.DistributedDirectory;
@@ -103,6 +104,7 @@ public final class ReplicaMain {
 
     /** Runs until its input ends: {@code ReplicaMain DIRECTORY CONNECTIONS}. */
     public static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
+        LogWithoutContext.choose();
         PrintStream out = System.out;
         NodeSettings settings = NodeSettings.load(Optional.empty(), Map.of("topgun.data-dir", args[0]));
         ReplicaMain line = new ReplicaMain(settings, Integer.parseInt(args[1]));
