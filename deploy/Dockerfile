@@ -20,7 +20,6 @@ RUN useradd --system --uid 10001 --home-dir /var/lib/topgun --create-home --shel
 COPY --from=node /src/node/target/lib /opt/topgun/lib
 COPY --from=node /src/node/target/topgun-node-*.jar /opt/topgun/lib/
 COPY --from=page /src/browser-sdk/page/dist /opt/topgun/page
-COPY deploy/jvm.flags /opt/topgun/jvm.flags
 COPY deploy/topgun.conf /etc/topgun/topgun.conf
 ENV TOPGUN_HTTP_HOST=0.0.0.0
 # By its number: where Kubernetes asks for runAsNonRoot a name tells it nothing.
@@ -31,5 +30,5 @@ EXPOSE 8080
 # RocksDB keeps its caches outside the heap, hence not the whole of the container's memory for Java.
 ENTRYPOINT ["java", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
     "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseTransparentHugePages", \
-    "@/opt/topgun/jvm.flags", "-cp", "/opt/topgun/lib/*", "io.topgun.node.Main"]
+    "-cp", "/opt/topgun/lib/*", "io.topgun.node.Main"]
 CMD ["start", "--config", "/etc/topgun/topgun.conf"]

@@ -112,7 +112,6 @@ public final class NodeProcess implements AutoCloseable {
         if (Runtime.version().feature() >= 25) {
             flags.add("-XX:+UseCompactObjectHeaders");
         }
-        flags.add("@" + root().resolve("deploy/jvm.flags").toAbsolutePath());
         if (hasLargePages()) {
             flags.add("-XX:+UseTransparentHugePages");
         }
