@@ -36,17 +36,23 @@ public enum Fault {
     /** All are stopped and started, one after another. */
     ROLLING(2),
     /** Nothing gets from one half of the nodes to the other. */
-    HALVES(3),
+    HALVES(2),
     /** One can reach none of the others. */
     ISOLATED(3),
     /** The same for a minute. */
     ISOLATED_60(3),
     /** What one sends to another is lost, but not what comes back. */
     ONE_WAY(3),
+    /** Of what one sends to the others, and they to it, three packets in ten are lost. */
+    LOSSY(3),
+    /** One is halted again and again, for long enough to be missed and too short to be given up. */
+    FLAPPING(3),
     /** It is away while the others take 100,000 changes that it reads afterwards. */
     BEHIND(3),
     /** Two more nodes join, then leave. */
-    SCALE(3);
+    SCALE(3),
+    /** One is killed, and another just before the first is given up; both stay away for a while. */
+    KILL_STAGGERED(5);
 
     private final int nodesMin;
 
@@ -73,7 +79,7 @@ public enum Fault {
             case CLOCK_AHEAD, CLOCK_BEHIND -> FakeClock.missing();
             case DISK_FULL -> SmallDisk.missing();
             case SYNC_ERROR, DISK_HANGS -> BadSyncs.missing();
-            case HALVES, ISOLATED, ISOLATED_60, ONE_WAY, BEHIND -> Network.missing();
+            case HALVES, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, BEHIND -> Network.missing();
             default -> Optional.empty();
         };
     }

@@ -15,6 +15,12 @@ final class Making {
     private static final int HANG_SECONDS = 30;
     private static final int CLOCK_JUMP_SECONDS = 600;
     private static final int ISOLATED_MS = 60_000;
+    private static final int LOST_PERCENT = 30;
+    private static final int LOSSY_MS = 30_000;
+    private static final int FLAPS = 5;
+    private static final Duration FLAP = Duration.ofSeconds(5);
+    /** A little less than the split brain resolver waits for things to be stable. */
+    private static final int STAGGER_MS = 4_000;
     /** RocksDB would look after 5 s whether there is room again. */
     private static final int ROOM_MS = 7_000;
 
@@ -136,6 +142,7 @@ final class Making {
                 kill(other);
                 start(other, step);
             }
+            case KILL_STAGGERED -> killStaggered(node, step);
             case KILL_ALL -> killAll(step);
             case WIPE -> wipe(node, step);
             case TERM -> {
@@ -169,6 +176,17 @@ final class Making {
                 hold(step.holdMs());
                 network.heal();
             }
+            case LOSSY -> {
+                network.impair(node, grid.others(node), LOST_PERCENT);
+                hold(LOSSY_MS);
+                network.heal();
+            }
+            case FLAPPING -> {
+                for (int i = 0; i < FLAPS; i++) {
+                    node.halt(FLAP);
+                    hold(step.delayMs());
+                }
+            }
             case BEHIND -> fallBehind(node, step);
             case SCALE -> scale(step);
         }
@@ -195,6 +213,18 @@ final class Making {
     private void start(Victim node, Schedule.Step step) throws IOException, InterruptedException {
         node.start(node.data(), step.snapshotEvery());
         grid.awaitWhole();
+    }
+
+    private void killStaggered(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        List<Victim> both = List.of(node, grid.others(node).getFirst());
+        for (Victim each : both) {
+            each.kill();
+            hold(STAGGER_MS + step.delayMs());
+        }
+        hold(step.holdMs());
+        for (Victim each : both) {
+            each.start(each.data(), step.snapshotEvery());
+        }
     }
 
     /** At the same moment, as when the power fails; sometimes one disk is lost with it. */

@@ -26,15 +26,29 @@ final class Network {
 
     /** From now on all that one node sends to the other is lost: every connection is used in one direction, and by its opener. */
     void cut(Victim from, Victim to) throws InterruptedException {
+        drop(from, to, "");
+    }
+
+    /** From now on so many per cent of the packets are lost that a node sends to each of the others, and they to it. */
+    void impair(Victim node, List<Victim> others, int percent) throws InterruptedException {
+        String some = "numgen random mod 100 < " + percent;
+        for (Victim other : others) {
+            drop(node, other, some);
+            drop(other, node, some);
+        }
+    }
+
+    private void drop(Victim from, Victim to, String condition) throws InterruptedException {
         if (!isCut) {
             isCut = true;
             Tool.run("nft", "add", "table", "ip", TABLE);
-            Tool.run("nft", "add chain ip " + TABLE + " out { type filter hook output priority 0 ; }");
+            // On arrival: a sender is told at once of what is dropped as it leaves, and of a real loss it is not.
+            Tool.run("nft", "add chain ip " + TABLE + " in { type filter hook input priority 0 ; }");
         }
         Tool.run(
                 "nft",
-                "add rule ip %s out ip saddr %s ip daddr %s tcp dport %d drop"
-                        .formatted(TABLE, from.host(), to.host(), to.clusterPort()));
+                "add rule ip %s in ip saddr %s ip daddr %s tcp dport %d %s drop"
+                        .formatted(TABLE, from.host(), to.host(), to.clusterPort(), condition));
     }
 
     /** Cuts every link between the nodes of two sides. */

@@ -141,6 +141,7 @@ final class Trial implements AutoCloseable {
         return switch (step.fault()) {
             case SCALE -> LIVE_MIN;
             case KILL_ALL, KILL_TWO, HALVES, ONE_WAY -> 0; // more than one node may go
+            case KILL_STAGGERED -> step.churn() == Schedule.Churn.NONE ? 1 : 0;
             default -> step.churn() == Schedule.Churn.NONE ? 0 : LIVE_MIN - 1;
         };
     }
