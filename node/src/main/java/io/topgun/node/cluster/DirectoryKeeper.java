@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
@@ -121,7 +120,7 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
             case MembershipChanged changed -> onMember(changed.event());
             case ReachabilityChanged changed -> {
                 members.reachable(
-                        id(changed.event().member().uniqueAddress()),
+                        NodeId.of(changed.event().member().uniqueAddress()),
                         changed.event() instanceof ClusterEvent.ReachableMember);
                 publish.accept(members); // others wait for an answer of that node
             }
@@ -161,7 +160,7 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
 
     private void onMember(ClusterEvent.MemberEvent event) {
         Member member = event.member();
-        NodeId node = id(member.uniqueAddress());
+        NodeId node = NodeId.of(member.uniqueAddress());
         MemberStatus status = member.status();
         if (MEMBERS.contains(status)) {
             members.joined(node);
@@ -178,9 +177,5 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
     private boolean isLeader() {
         Cluster cluster = Cluster.get(getContext().getSystem());
         return cluster.selfMember().address().equals(cluster.state().getLeader());
-    }
-
-    private static NodeId id(UniqueAddress address) {
-        return new NodeId(address.address().toString(), address.longUid());
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -23,14 +24,11 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 
 /**
- * Brings together what belongs together: a node that was cut off and started again where it reaches nobody begins a cluster of its own,
- * and two clusters do not find each other by themselves. So each node calls on those that it knew and that are not members. Where
- * two clusters meet, the nodes of the smaller one end, to be started again and join the other.
+ * Brings together what belongs together: halves that are cut off from each other both go on, a node that is started again where it reaches
+ * nobody begins a cluster of its own, and two clusters do not find each other by themselves. So each node calls on those that it knew and
+ * that are not members. Where two clusters meet, the nodes of the smaller one end, to be started again and join the other.
  */
 public final class Islands extends AbstractBehavior<Islands.Command> {
-    /** Where it is found on every node, below the root of system actors. */
-    public static final String NAME = "islands";
-
     private static final Duration EVERY = Duration.ofSeconds(4);
     /** How long two clusters must have seen each other: a node that just joined is not known to all at once. */
     private static final long CONFIRMED_MS = 3_000;
@@ -49,7 +47,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
      *
      * @param isAnswer whether it was told the same before
      */
-    record Sighting(NodeId who, List<NodeId> members, boolean isAnswer) implements Command, ClusterMessage {}
+    record Sighting(NodeId who, List<NodeId> members, boolean isAnswer) implements Command {}
 
     /** Since when a node of another cluster has been seen, and when it was last. */
     private record Contact(long sinceMs, long lastMs) {}
@@ -71,8 +69,10 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     public static Behavior<Command> create(
             Directory directory, Collection<String> known, Consumer<Set<String>> onGreater) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            context.setLoggerName(Islands.class);
             timers.startTimerWithFixedDelay(new Tick(), EVERY);
             var self = context.getSelf();
+            context.getSystem().eventStream().tell(new EventStream.Subscribe<>(Sighting.class, self.narrow()));
             directory.listen(view -> self.tell(new Seen(view)));
             return new Islands(context, directory.view(), known, onGreater);
         }));
@@ -130,10 +130,13 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
         }
     }
 
-    /** By a selection: remoting lets nothing else through to an address where a node was that the cluster went on without. */
+    /**
+     * By a selection: remoting lets nothing else out to an address where a node was that the cluster went on without. To nobody there, as
+     * {@link SightingSerializer} hands it over.
+     */
     private void tell(String address, boolean isAnswer) {
         Adapter.toClassic(getContext())
-                .actorSelection(address + "/system/" + NAME)
+                .actorSelection(address + "/system/nobody")
                 .tell(new Sighting(view.self(), members(), isAnswer), ActorRef.noSender());
     }
 

@@ -37,7 +37,7 @@ public final class Membership {
 
     /** This run of the node. */
     public NodeId self() {
-        return new NodeId(self.address().toString(), self.longUid());
+        return NodeId.of(self);
     }
 
     /** The address that others join, as {@code host:port}. */
@@ -59,7 +59,8 @@ public final class Membership {
                 .map(Address::toString)
                 .toList();
         system.systemActorOf(
-                Islands.create(directory, known, greater -> giveWay(seeds, greater)), Islands.NAME, Props.empty());
+                Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands", Props.empty());
+        Downing.start(system);
         LastVote.keep(system);
         Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());
         directory.listen(view -> disk.execute(() -> keepMembers(seeds, directory)));

@@ -1,5 +1,7 @@
 package io.topgun.node.cluster;
 
+import org.apache.pekko.cluster.UniqueAddress;
+
 /**
  * One run of a node: a node that is started again under its old address is another one.
  *
@@ -7,6 +9,11 @@ package io.topgun.node.cluster;
  * @param uid made by the actor system when it starts
  */
 public record NodeId(String address, long uid) implements Comparable<NodeId> {
+    /** That of a member. */
+    public static NodeId of(UniqueAddress member) {
+        return new NodeId(member.address().toString(), member.longUid());
+    }
+
     /** Where it is, as {@code 10.0.0.1:7270}. */
     public String hostPort() {
         return hostPort(address);

@@ -50,7 +50,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 
@@ -69,11 +68,10 @@ public final class ReplicaMain {
     private ReplicaMain(NodeSettings settings, int connectionCount) {
         system = ActorSystem.create(Behaviors.empty(), "topgun", settings.config());
         Cluster cluster = Cluster.get(system);
-        UniqueAddress address = cluster.selfMember().uniqueAddress();
-        NodeId self = new NodeId(address.address().toString(), address.longUid());
+        NodeId self = NodeId.of(cluster.selfMember().uniqueAddress());
         DistributedDirectory directory =
                 DistributedDirectory.start(system, new NodeInfo(self, 1, 1, "", true, false, Replicas.NONE));
-        cluster.manager().tell(Join.create(address.address()));
+        cluster.manager().tell(Join.create(cluster.selfMember().address()));
         InHand inHand = new InHand();
         ReplicaPorts ports = new ReplicaPorts(
                 NodeClock.system(ClockSettings.of(settings.section("clock"))),

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
@@ -44,8 +43,7 @@ class DistributedDirectoryTest {
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = off
                 pekko.cluster { gossip-interval = 200ms, jmx.enabled = off, split-brain-resolver.stable-after = 2s }
                 """);
-        UniqueAddress address = Cluster.get(system).selfMember().uniqueAddress();
-        NodeId id = new NodeId(address.address().toString(), address.longUid());
+        NodeId id = NodeId.of(Cluster.get(system).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
                 system, new NodeInfo(id, number, 1, "http://127.0.0." + number, true, false, Replicas.NONE));
         ConcurrentMap<NodeId, NodeInfo> heard = new ConcurrentHashMap<>();

@@ -13,14 +13,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.remote.RARP;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import scala.Option;
 
 class IslandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -64,11 +67,10 @@ class IslandsTest {
     }
 
     private Directory join(ActorSystem<Object> node, ActorSystem<Object> other, Set<String> known) {
-        UniqueAddress address = Cluster.get(node).selfMember().uniqueAddress();
-        NodeId id = new NodeId(address.address().toString(), address.longUid());
+        NodeId id = NodeId.of(Cluster.get(node).selfMember().uniqueAddress());
         DistributedDirectory directory =
                 DistributedDirectory.start(node, new NodeInfo(id, 1, 1, "", true, false, Replicas.NONE));
-        node.systemActorOf(Islands.create(directory, known, greater::addAll), Islands.NAME, Props.empty());
+        node.systemActorOf(Islands.create(directory, known, greater::addAll), "islands", Props.empty());
         Cluster.get(node)
                 .manager()
                 .tell(Join.create(Cluster.get(other).selfMember().address()));
@@ -125,6 +127,32 @@ class IslandsTest {
         join(wiped, wiped, Set.of());
         awaitEnd(wiped);
         assertEquals(Set.of(address(first), address(second)), greater);
+    }
+
+    /** Remoting has each of them in quarantine at the other, as behind a cut of which both sides went on. */
+    @Test
+    void shouldFindANodeThatHasGivenUpThisOneToo() {
+        ActorSystem<Object> first = start(1);
+        ActorSystem<Object> second = start(2);
+        join(first, first, Set.of(address(second)));
+        join(second, second, Set.of(address(first)));
+        // Remoting ignores a quarantine of a node that it has never talked to.
+        Adapter.toClassic(first)
+                .actorSelection(address(second) + "/system/islands")
+                .resolveOne(PATIENCE)
+                .toCompletableFuture()
+                .join();
+        quarantine(first, second);
+        quarantine(second, first);
+        awaitEnd(second);
+        assertEquals(Set.of(address(first)), greater);
+    }
+
+    private static void quarantine(ActorSystem<Object> by, ActorSystem<Object> node) {
+        UniqueAddress other = Cluster.get(node).selfMember().uniqueAddress();
+        ((RARP) RARP.get(Adapter.toClassic(by)))
+                .provider()
+                .quarantine(other.address(), Option.apply(other.longUid()), "a cut");
     }
 
     /** A test cluster may get an address that a node of production had. */

@@ -1,0 +1,125 @@
+package io.topgun.node.cluster;
+
+import io.topgun.node.clock.NodeClock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a node that reaches half of the members or more give up those that are silent, one by one, each just before the split brain
+ * resolver would decide; that is left with the minorities. It decides about all at once, and ends healthy nodes where we need not: all of
+ * them if one of the silent had reported another before it failed itself (akka/akka-core#32794), both of two that cannot reach each
+ * other, and one of two halves, though the other may be dead. Two halves that both go on merge again, by {@link Islands}.
+ */
+final class Downing {
+    private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+    private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+    private static final Duration BEFORE_RESOLVER = Duration.ofSeconds(1);
+
+    /** What a node knows of another member that is not given up or let go yet. */
+    enum Contact {
+        REACHABLE,
+        /** Reachable, and without a vote yet. */
+        JOINING,
+        /** Another node does not hear it. */
+        SUSPECTED,
+        /** This node does not hear it, but it takes part in the gossip by way of others. */
+        INDIRECT,
+        /** This node hears neither it nor of it. */
+        SILENT;
+
+        boolean isUnheard() {
+            return this == INDIRECT || this == SILENT;
+        }
+    }
+
+    private final NodeId self;
+    private final Duration patience;
+    private final Map<NodeId, Long> unheardSinceMs = new HashMap<>();
+
+    Downing(NodeId self, Duration patience) {
+        this.self = self;
+        this.patience = patience;
+    }
+
+    /** Takes note of the other members; those that are to be given up now. */
+    List<NodeId> look(Map<NodeId, Contact> others, long nowMs) {
+        unheardSinceMs.keySet().retainAll(others.keySet());
+        List<NodeId> overdue = new ArrayList<>();
+        others.forEach((node, contact) -> {
+            if (!contact.isUnheard()) {
+                unheardSinceMs.remove(node);
+            } else if (nowMs - unheardSinceMs.computeIfAbsent(node, first -> nowMs) >= patience.toMillis()
+                    // Of two that would give each other up, the lower one stays.
+                    && (contact == Contact.SILENT || self.compareTo(node) < 0)) {
+                overdue.add(node);
+            }
+        });
+        int lead = 1 + others.values().stream().mapToInt(Downing::vote).sum();
+        return lead >= 0 ? overdue : List.of();
+    }
+
+    private static int vote(Contact contact) {
+        return switch (contact) {
+            case REACHABLE -> 1;
+            case JOINING -> 0;
+            case SUSPECTED, INDIRECT, SILENT -> -1;
+        };
+    }
+
+    /** Has a node do so for as long as it runs. */
+    static void start(ActorSystem<?> system) {
+        Cluster cluster = Cluster.get(system);
+        Duration stableAfter =
+                system.settings().config().getDuration("pekko.cluster.split-brain-resolver.stable-after");
+        Downing downing = new Downing(NodeId.of(cluster.selfUniqueAddress()), stableAfter.minus(BEFORE_RESOLVER));
+        system.scheduler()
+                .scheduleWithFixedDelay(LOOK_EVERY, LOOK_EVERY, () -> downing.act(cluster), system.executionContext());
+    }
+
+    private void act(Cluster cluster) {
+        if (!hasVote(cluster.selfMember())) {
+            return;
+        }
+        for (NodeId node : look(contacts(cluster), NodeClock.awakeMs())) {
+            LOG.warn("{} does not answer: the cluster goes on without it", node.hostPort());
+            cluster.down(AddressFromURIString.parse(node.address()));
+        }
+    }
+
+    private Map<NodeId, Contact> contacts(Cluster cluster) {
+        CurrentClusterState state = cluster.state();
+        Map<NodeId, Contact> contacts = new HashMap<>();
+        for (Member member : state.getMembers()) {
+            if (!member.status().equals(MemberStatus.down()) && !member.status().equals(MemberStatus.exiting())) {
+                contacts.put(NodeId.of(member.uniqueAddress()), contact(cluster, state, member));
+            }
+        }
+        contacts.remove(self);
+        return contacts;
+    }
+
+    private static Contact contact(Cluster cluster, CurrentClusterState state, Member member) {
+        if (!cluster.failureDetector().isAvailable(member.address())) {
+            return state.getSeenBy().contains(member.address()) ? Contact.INDIRECT : Contact.SILENT;
+        }
+        if (state.getUnreachable().contains(member)) {
+            return Contact.SUSPECTED;
+        }
+        return hasVote(member) ? Contact.REACHABLE : Contact.JOINING;
+    }
+
+    private static boolean hasVote(Member member) {
+        return member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.leaving());
+    }
+}

@@ -1,0 +1,74 @@
+package io.topgun.node.cluster;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
+
+/** Members with a node's settings and its rules of who stays, and nothing else of it; the first has the lowest address. */
+final class BareCluster implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** To terminate a system is then what a kill is to the others. And only its condition ends the wait, not its limit. */
+    private static final String SETTINGS = """
+            pekko.coordinated-shutdown {
+              run-by-actor-system-terminate = off
+              phases.last-vote.timeout = 1h
+            }
+            """;
+
+    private final List<ActorSystem<Object>> nodes = new ArrayList<>();
+
+    /** Returns when all are up. */
+    void start(int count) {
+        for (int number = 1; number <= count; number++) {
+            ActorSystem<Object> node = IslandsTest.system(number, 0, SETTINGS);
+            nodes.add(node);
+            Downing.start(node);
+            LastVote.keep(node);
+            Cluster.get(node)
+                    .manager()
+                    .tell(Join.create(Cluster.get(nodes.getFirst()).selfMember().address()));
+        }
+        awaitOnly(0, count);
+    }
+
+    /** Waits until the nodes from one index up to another are up, and know of no other. */
+    void awaitOnly(int from, int to) {
+        for (ActorSystem<Object> node : nodes.subList(from, to)) {
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                List<MemberStatus> members = new ArrayList<>();
+                Cluster.get(node).state().getMembers().forEach(member -> members.add(member.status()));
+                assertEquals(Collections.nCopies(to - from, MemberStatus.up()), members);
+            });
+        }
+    }
+
+    void kill(int index) {
+        nodes.get(index).terminate();
+        nodes.get(index).getWhenTerminated().toCompletableFuture().join();
+    }
+
+    void leave(int index) throws Exception {
+        CoordinatedShutdown.get(nodes.get(index))
+                .runAll(CoordinatedShutdown.unknownReason())
+                .toCompletableFuture()
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void close() {
+        for (int index = 0; index < nodes.size(); index++) {
+            kill(index);
+        }
+    }
+}
