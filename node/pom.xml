@@ -128,7 +128,7 @@
         <configuration>
           <!-- The laws of placement take three times as long without the optimizing compiler. -->
           <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -51,6 +51,8 @@ public enum Fault {
     BEHIND(3),
     /** Two more nodes join, then leave. */
     SCALE(3),
+    /** Three more join at the same moment, and leave at the same moment. */
+    SCALE_AT_ONCE(3),
     /** One is killed, and another just before the first is given up; both stay away for a while. */
     KILL_STAGGERED(5);
 
@@ -68,6 +70,11 @@ public enum Fault {
             case STOP_40 -> 40;
             default -> 0;
         };
+    }
+
+    /** Whether it measures how nodes come and go, so that no other may meanwhile. */
+    boolean isAboutMembers() {
+        return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND;
     }
 
     /** Why it cannot be made with so many nodes on this machine; empty if it can. */

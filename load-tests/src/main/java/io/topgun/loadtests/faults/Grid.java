@@ -24,7 +24,7 @@ final class Grid implements AutoCloseable {
     private final Path directory;
     private final Optional<Duration> retention;
     private final List<Victim> nodes = new CopyOnWriteArrayList<>();
-    private boolean isLastLeaving;
+    private List<Victim> leaving = List.of();
 
     /** So many nodes, not yet started: the first founds the cluster, the others join it. What was removed they remember for so long, or 30 days. */
     Grid(Path directory, int count, Optional<Duration> retention) throws IOException {
@@ -44,31 +44,34 @@ final class Grid implements AutoCloseable {
         return node;
     }
 
-    /** Takes the last one out, that has stopped, with its disk: the next of its number must not bring back what it failed to hand over. */
-    void removeLast() throws IOException, InterruptedException {
-        Victim last = nodes.removeLast();
-        last.close();
-        Tool.run("rm", "-rf", last.data().toString());
+    /** Asks so many of the last to leave at once; they are among the nodes, and suffer with them, until the grid is next awaited. */
+    void dismiss(int count) throws InterruptedException {
+        leaving = nodes().subList(nodes.size() - count, nodes.size());
+        for (Victim node : leaving) {
+            node.leave();
+        }
     }
 
-    /** Asks the last one to leave; it is among the nodes, and suffers with them, until the grid is next awaited. */
-    void dismissLast() throws InterruptedException {
-        nodes.getLast().leave();
-        isLastLeaving = true;
-    }
-
-    /** As an operator does: who has left is gone with its disk, who was kept from handing over is started again. */
+    /**
+     * As an operator does: who has left is gone with its disk, so that the next of its number cannot bring back what it failed to hand
+     * over. If one was kept from handing over, all are started again.
+     */
     private void awaitLeaving() throws IOException, InterruptedException {
-        Victim last = nodes.getLast();
-        if (isLastLeaving) {
-            last.terminate();
-            if (last.hasLeft()) {
-                removeLast();
+        boolean haveLeft = true;
+        for (Victim node : leaving) {
+            node.terminate();
+            haveLeft &= node.hasLeft();
+        }
+        for (Victim node : leaving) {
+            if (haveLeft) {
+                nodes.remove(node);
+                node.close();
+                Tool.run("rm", "-rf", node.data().toString());
             } else {
-                last.restart();
+                node.restart();
             }
         }
-        isLastLeaving = false;
+        leaving = List.of();
     }
 
     /** Waits until every node has a live replica: the rest of a new one's share is on its way then. */
@@ -94,7 +97,7 @@ final class Grid implements AutoCloseable {
 
     /** All that were not asked to leave. */
     List<Victim> staying() {
-        return isLastLeaving ? others(nodes.getLast()) : nodes();
+        return nodes.stream().filter(node -> !leaving.contains(node)).toList();
     }
 
     /** All but one. */

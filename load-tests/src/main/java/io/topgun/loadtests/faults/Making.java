@@ -1,5 +1,6 @@
 package io.topgun.loadtests.faults;
 
+import io.topgun.loadtests.Status;
 import io.topgun.protocol.Level;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,25 +26,21 @@ final class Making {
     private static final int ROOM_MS = 7_000;
 
     private static final Duration TROUBLE_WITHIN = Duration.ofSeconds(30);
-    /** About how long a node takes to leave; a fault comes somewhere in that time. */
-    private static final int CHURN_MS = 2_000;
 
     private static final int NODES_ADDED = 2;
-    private static final int IMBALANCE_PERCENT_MAX = 10;
-    private static final Duration BALANCED_WITHIN = Duration.ofSeconds(60);
-    /** Later than that it will never be, and nothing more can be tried. */
-    private static final Duration BALANCED_AT_ALL_WITHIN = Duration.ofMinutes(4);
 
     private final Grid grid;
     private final Clients clients;
     private final Network network = new Network();
     private final List<String> figures = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
+    private final Scaling scaling;
     private Optional<Behind> behind = Optional.empty();
 
     Making(Grid grid, Clients clients) {
         this.grid = grid;
         this.clients = clients;
+        this.scaling = new Scaling(grid, clients, figures::add, findings::add);
     }
 
     /** What was measured since the last time. */
@@ -77,14 +74,10 @@ final class Making {
     boolean make(Schedule.Step step) throws IOException, InterruptedException {
         Victim last = grid.nodes().getLast();
         if (step.fault() != Fault.DISK_FULL) { // that one moves a node to a small disk first
-            churn(step);
+            scaling.beginChurn(step);
         }
         makeAndHeal(step);
-        switch (step.churn()) {
-            case NONE -> {}
-            case JOINING -> awaitBalance("behind the fault " + grid.nodes().size() + " nodes", System.nanoTime());
-            case LEAVING -> awaitGone(last);
-        }
+        scaling.endChurn(step, last);
         clients.watch(grid.addresses());
         return step.fault() == Fault.KILL_ALL
                 || (grid.isOne()
@@ -92,31 +85,6 @@ final class Making {
                             case KILL, TERM, DISK_FULL, SYNC_ERROR -> true;
                             default -> false;
                         });
-    }
-
-    /** Returns in the midst of a join or a leave, if the step has one. */
-    private void churn(Schedule.Step step) throws IOException, InterruptedException {
-        switch (step.churn()) {
-            case NONE -> {
-                return;
-            }
-            case JOINING -> {
-                Victim joining = grid.add();
-                joining.start(joining.data(), step.snapshotEvery());
-                grid.awaitFirstReplicas();
-            }
-            case LEAVING -> grid.dismissLast();
-        }
-        hold(step.holdMs() % CHURN_MS);
-    }
-
-    private void awaitGone(Victim leaving) throws IOException, InterruptedException {
-        if (grid.nodes().contains(leaving)) {
-            figures.add(leaving + " was kept from leaving, and started again");
-            grid.dismissLast();
-            grid.awaitWhole();
-            clients.require(!grid.nodes().contains(leaving), leaving + " cannot leave");
-        }
     }
 
     private void makeAndHeal(Schedule.Step step) throws IOException, InterruptedException {
@@ -188,7 +156,8 @@ final class Making {
                 }
             }
             case BEHIND -> fallBehind(node, step);
-            case SCALE -> scale(step);
+            case SCALE -> scaling.scale(NODES_ADDED, 1, step);
+            case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS, step); // some partitions are on these alone
         }
         grid.awaitWhole();
     }
@@ -293,7 +262,7 @@ final class Making {
             grid.awaitWhole();
             clients.open(grid.addresses());
             clients.awaitAcknowledgements(1);
-            churn(step);
+            scaling.beginChurn(step);
             disk.fill();
             awaitTrouble(step);
             // One that is alone would have its clients compare what was away for a moment, which its checks take for a
@@ -359,39 +328,5 @@ final class Making {
                 "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes"
                         .formatted(bulk.writtenBytes(), ready.toMillis(), equal.toMillis(), network.counted()));
         clients.holds().listen(); // nobody has asked meanwhile
-    }
-
-    private void scale(Schedule.Step step) throws IOException, InterruptedException {
-        for (int i = 0; i < NODES_ADDED; i++) {
-            long beganNanos = System.nanoTime();
-            Victim joining = grid.add();
-            joining.start(joining.data(), step.snapshotEvery());
-            awaitBalance(grid.nodes().size() + " nodes", beganNanos);
-            clients.open(grid.addresses());
-        }
-        for (int i = 0; i < NODES_ADDED; i++) {
-            long beganNanos = System.nanoTime();
-            Victim last = grid.nodes().get(grid.nodes().size() - 1);
-            last.terminate();
-            grid.removeLast();
-            clients.open(grid.addresses());
-            awaitBalance(grid.nodes().size() + " nodes again", beganNanos);
-        }
-    }
-
-    /** Waits until all replicas are live and evenly spread, counted from the start, or the stop, of a process. */
-    private void awaitBalance(String with, long beganNanos) throws IOException, InterruptedException {
-        grid.awaitWhole();
-        Duration whole = Duration.ofNanos(System.nanoTime() - beganNanos);
-        while (grid.imbalancePercent().orElse(100) > IMBALANCE_PERCENT_MAX) {
-            clients.require(System.nanoTime() - beganNanos < BALANCED_AT_ALL_WITHIN.toNanos(), "Not balanced");
-            Thread.sleep(200);
-        }
-        Duration balanced = Duration.ofNanos(System.nanoTime() - beganNanos);
-        figures.add("%s: all replicas live after %d ms, balanced within %d %% after %d ms"
-                .formatted(with, whole.toMillis(), IMBALANCE_PERCENT_MAX, balanced.toMillis()));
-        if (balanced.compareTo(BALANCED_WITHIN) > 0) {
-            findings.add("placement: " + with + " were balanced after " + balanced + " only");
-        }
     }
 }

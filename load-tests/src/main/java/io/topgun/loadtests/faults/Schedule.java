@@ -80,7 +80,7 @@ final class Schedule {
     /** Each step twice, while one more node joins and while it leaves; but for those that measure how nodes come and go. */
     static List<Step> churned(List<Step> steps) {
         return steps.stream()
-                .flatMap(step -> step.fault() == Fault.SCALE || step.fault() == Fault.BEHIND
+                .flatMap(step -> step.fault().isAboutMembers()
                         ? Stream.of(step)
                         : Stream.of(step.with(Churn.JOINING), step.with(Churn.LEAVING)))
                 .toList();

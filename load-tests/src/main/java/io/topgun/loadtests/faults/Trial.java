@@ -139,7 +139,7 @@ final class Trial implements AutoCloseable {
     /** A node that joins or leaves takes one replica of a partition for a while, and one that fails another. */
     private static int liveMin(Schedule.Step step) {
         return switch (step.fault()) {
-            case SCALE -> LIVE_MIN;
+            case SCALE, SCALE_AT_ONCE -> LIVE_MIN;
             case KILL_ALL, KILL_TWO, HALVES, ONE_WAY -> 0; // more than one node may go
             case KILL_STAGGERED -> step.churn() == Schedule.Churn.NONE ? 1 : 0;
             default -> step.churn() == Schedule.Churn.NONE ? 0 : LIVE_MIN - 1;

@@ -154,7 +154,7 @@ public final class Readiness {
 
     private static void warn(boolean isDispensable) {
         if (!isDispensable) {
-            LOG.warn("This node goes before two others have all that it has: keep its disk, and start it again");
+            LOG.warn("This node goes before two others have all that it has");
         }
     }
 
