@@ -37,6 +37,8 @@ public enum Fault {
     ROLLING(2),
     /** Nothing gets from one half of the nodes to the other. */
     HALVES(2),
+    /** The same, and healed about when they give each other up. */
+    HALVES_9(2),
     /** One can reach none of the others. */
     ISOLATED(3),
     /** The same for a minute. */
@@ -86,7 +88,7 @@ public enum Fault {
             case CLOCK_AHEAD, CLOCK_BEHIND -> FakeClock.missing();
             case DISK_FULL -> SmallDisk.missing();
             case SYNC_ERROR, DISK_HANGS -> BadSyncs.missing();
-            case HALVES, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, BEHIND -> Network.missing();
+            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, BEHIND -> Network.missing();
             default -> Optional.empty();
         };
     }

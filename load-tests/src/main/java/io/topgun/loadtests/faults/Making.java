@@ -16,11 +16,14 @@ final class Making {
     private static final int HANG_SECONDS = 30;
     private static final int CLOCK_JUMP_SECONDS = 600;
     private static final int ISOLATED_MS = 60_000;
+    /** Within some 3 s from then on both sides of a cut decide who goes on. */
+    private static final int GIVEN_UP_FROM_MS = 7_000;
+
     private static final int LOST_PERCENT = 30;
     private static final int LOSSY_MS = 30_000;
     private static final int FLAPS = 5;
     private static final Duration FLAP = Duration.ofSeconds(5);
-    /** A little less than the split brain resolver waits for things to be stable. */
+    /** A little less than a node is silent before it is given up. */
     private static final int STAGGER_MS = 4_000;
     /** RocksDB would look after 5 s whether there is room again. */
     private static final int ROOM_MS = 7_000;
@@ -130,13 +133,8 @@ final class Making {
             case DISK_FULL -> fillDisk(node, step);
             case SYNC_ERROR -> failSyncs(node, step);
             case DISK_HANGS -> hang(node);
-            case HALVES -> {
-                int half = grid.nodes().size() / 2;
-                split(
-                        grid.nodes().subList(0, half),
-                        grid.nodes().subList(half, grid.nodes().size()),
-                        step.holdMs());
-            }
+            case HALVES -> halve(step.holdMs());
+            case HALVES_9 -> halve(GIVEN_UP_FROM_MS + 4 * step.delayMs());
             case ISOLATED -> split(List.of(node), grid.others(node), step.holdMs());
             case ISOLATED_60 -> split(List.of(node), grid.others(node), ISOLATED_MS);
             case ONE_WAY -> {
@@ -294,6 +292,11 @@ final class Making {
         } else {
             hold(step.holdMs());
         }
+    }
+
+    private void halve(int holdMs) throws InterruptedException {
+        List<Victim> all = grid.nodes();
+        split(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()), holdMs);
     }
 
     private void split(List<Victim> side, List<Victim> others, int holdMs) throws InterruptedException {

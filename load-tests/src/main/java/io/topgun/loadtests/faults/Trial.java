@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /** A grid with its clients from empty disks on, and what is found wrong with it after each fault. */
@@ -94,6 +96,8 @@ final class Trial implements AutoCloseable {
             Thread.sleep(step.delayMs()); // when the fault comes, not a wait for anything
         }
         Sampler sampler = new Sampler(grid);
+        Map<Victim, Integer> downings = new HashMap<>();
+        grid.nodes().forEach(node -> downings.put(node, node.downings()));
         boolean areAllNew = faults.make(step);
         OptionalInt leastLive = sampler.end();
         healedNanos = System.nanoTime();
@@ -108,6 +112,9 @@ final class Trial implements AutoCloseable {
         found.addAll(faults.takeFindings());
         if (leastLive.orElse(0) < liveMin(step)) {
             found.add("placement: " + sampler.seen());
+        }
+        if (step.fault() != Fault.KILL_ALL) { // those who start at once may begin apart, and give way
+            found.addAll(tooManyEnded(downings));
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - healedNanos);
         history().goOn();
@@ -136,11 +143,20 @@ final class Trial implements AutoCloseable {
                 figures);
     }
 
+    /** No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before. */
+    private List<String> tooManyEnded(Map<Victim, Integer> downings) {
+        grid.nodes().forEach(node -> downings.putIfAbsent(node, 0));
+        List<Victim> ended = downings.keySet().stream()
+                .filter(node -> node.downings() > downings.getOrDefault(node, 0))
+                .toList();
+        return 2 * ended.size() > downings.size() ? List.of("ended: " + ended + " of " + downings.size()) : List.of();
+    }
+
     /** A node that joins or leaves takes one replica of a partition for a while, and one that fails another. */
     private static int liveMin(Schedule.Step step) {
         return switch (step.fault()) {
             case SCALE, SCALE_AT_ONCE -> LIVE_MIN;
-            case KILL_ALL, KILL_TWO, HALVES, ONE_WAY -> 0; // more than one node may go
+            case KILL_ALL, KILL_TWO, HALVES, HALVES_9, ONE_WAY -> 0; // more than one node may go
             case KILL_STAGGERED -> step.churn() == Schedule.Churn.NONE ? 1 : 0;
             default -> step.churn() == Schedule.Churn.NONE ? 0 : LIVE_MIN - 1;
         };

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a node that reaches half of the members or more give up those that are silent, one by one, each just before the split brain
+ * Has a node that reaches half of the members or more give up those that are silent, one by one, each before the split brain
  * resolver would decide; that is left with the minorities. It decides about all at once, and ends healthy nodes where we need not: all of
  * them if one of the silent had reported another before it failed itself (akka/akka-core#32794), both of two that cannot reach each
  * other, and one of two halves, though the other may be dead. Two halves that both go on merge again, by {@link Islands}.
@@ -24,15 +26,17 @@ import org.slf4j.LoggerFactory;
 final class Downing {
     private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
     private static final Duration LOOK_EVERY = Duration.ofMillis(250);
-    private static final Duration BEFORE_RESOLVER = Duration.ofSeconds(1);
+    private static final Duration BEFORE_RESOLVER = Duration.ofSeconds(2);
+    /** Where two would give each other up, and both end if they heard of it, one waits until the other is through. */
+    private static final long GIVING_WAY_MS = 1_500;
 
     /** What a node knows of another member that is not given up or let go yet. */
     enum Contact {
         REACHABLE,
         /** Reachable, and without a vote yet. */
         JOINING,
-        /** Another node does not hear it. */
-        SUSPECTED,
+        /** This node does not send it heartbeats, as each does to nine others only, and it has not seen the latest gossip. */
+        UNKNOWN,
         /** This node does not hear it, but it takes part in the gossip by way of others. */
         INDIRECT,
         /** This node hears neither it nor of it. */
@@ -41,40 +45,49 @@ final class Downing {
         boolean isUnheard() {
             return this == INDIRECT || this == SILENT;
         }
+
+        int vote() {
+            return switch (this) {
+                case REACHABLE -> 1;
+                case JOINING -> 0;
+                case UNKNOWN, INDIRECT, SILENT -> -1;
+            };
+        }
     }
 
     private final NodeId self;
-    private final Duration patience;
+    private final long patienceMs;
     private final Map<NodeId, Long> unheardSinceMs = new HashMap<>();
 
     Downing(NodeId self, Duration patience) {
         this.self = self;
-        this.patience = patience;
+        this.patienceMs = patience.toMillis();
     }
 
     /** Takes note of the other members; those that are to be given up now. */
-    List<NodeId> look(Map<NodeId, Contact> others, long nowMs) {
-        unheardSinceMs.keySet().retainAll(others.keySet());
+    List<NodeId> look(SortedMap<NodeId, Contact> others, long nowMs) {
+        unheardSinceMs
+                .keySet()
+                .removeIf(node -> !others.getOrDefault(node, Contact.UNKNOWN).isUnheard());
+        int lead = 1 + others.values().stream().mapToInt(Contact::vote).sum();
+        boolean isSecondHalf = lead == 0 && !hasLowest(others);
         List<NodeId> overdue = new ArrayList<>();
         others.forEach((node, contact) -> {
-            if (!contact.isUnheard()) {
-                unheardSinceMs.remove(node);
-            } else if (nowMs - unheardSinceMs.computeIfAbsent(node, first -> nowMs) >= patience.toMillis()
-                    // Of two that would give each other up, the lower one stays.
-                    && (contact == Contact.SILENT || self.compareTo(node) < 0)) {
-                overdue.add(node);
+            if (contact.isUnheard()) {
+                long unheardMs = nowMs - unheardSinceMs.computeIfAbsent(node, first -> nowMs);
+                boolean givesWay = isSecondHalf || (contact == Contact.INDIRECT && node.compareTo(self) < 0);
+                if (lead >= 0 && unheardMs >= patienceMs + (givesWay ? GIVING_WAY_MS : 0)) {
+                    overdue.add(node);
+                }
             }
         });
-        int lead = 1 + others.values().stream().mapToInt(Downing::vote).sum();
-        return lead >= 0 ? overdue : List.of();
+        return overdue;
     }
 
-    private static int vote(Contact contact) {
-        return switch (contact) {
-            case REACHABLE -> 1;
-            case JOINING -> 0;
-            case SUSPECTED, INDIRECT, SILENT -> -1;
-        };
+    /** Whether the member with the lowest address is on this side. */
+    private boolean hasLowest(SortedMap<NodeId, Contact> others) {
+        SortedMap<NodeId, Contact> lower = others.headMap(self);
+        return lower.isEmpty() || lower.firstEntry().getValue().vote() >= 0;
     }
 
     /** Has a node do so for as long as it runs. */
@@ -97,9 +110,9 @@ final class Downing {
         }
     }
 
-    private Map<NodeId, Contact> contacts(Cluster cluster) {
+    private SortedMap<NodeId, Contact> contacts(Cluster cluster) {
         CurrentClusterState state = cluster.state();
-        Map<NodeId, Contact> contacts = new HashMap<>();
+        SortedMap<NodeId, Contact> contacts = new TreeMap<>();
         for (Member member : state.getMembers()) {
             if (!member.status().equals(MemberStatus.down()) && !member.status().equals(MemberStatus.exiting())) {
                 contacts.put(NodeId.of(member.uniqueAddress()), contact(cluster, state, member));
@@ -110,11 +123,12 @@ final class Downing {
     }
 
     private static Contact contact(Cluster cluster, CurrentClusterState state, Member member) {
+        boolean isGossiping = state.getSeenBy().contains(member.address());
         if (!cluster.failureDetector().isAvailable(member.address())) {
-            return state.getSeenBy().contains(member.address()) ? Contact.INDIRECT : Contact.SILENT;
+            return isGossiping ? Contact.INDIRECT : Contact.SILENT;
         }
-        if (state.getUnreachable().contains(member)) {
-            return Contact.SUSPECTED;
+        if (!isGossiping && !cluster.failureDetector().isMonitoring(member.address())) {
+            return Contact.UNKNOWN;
         }
         return hasVote(member) ? Contact.REACHABLE : Contact.JOINING;
     }

@@ -41,6 +41,7 @@ final class Group {
     private final long storeId;
     private final Directory directory;
     private final LockPost post;
+    private final Census census = new Census();
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("locks-", 0).factory());
     private volatile Optional<Raft> raft = Optional.empty();
@@ -57,6 +58,7 @@ final class Group {
         this.storeId = storeId;
         this.directory = directory;
         this.post = post;
+        directory.listen(census::note);
     }
 
     /** Takes part again in the group of which this node was when it ended. */
@@ -171,7 +173,7 @@ final class Group {
 
     /** Answers if this node decides; waits so long for a lock that another owner has. */
     private CompletionStage<LockAnswer> decide(LockRequest request, long waitMs) throws IOException {
-        Optional<Raft> here = takePart(directory.view().isComplete() && first().storeId() == storeId);
+        Optional<Raft> here = takePart(raft.isEmpty() && mayFound());
         if (here.isEmpty()) {
             return completed(new LockAnswer.Elsewhere(first().storeId()));
         }
@@ -200,6 +202,11 @@ final class Group {
             next.complete(null);
             return completed(answer);
         });
+    }
+
+    private boolean mayFound() {
+        ClusterView view = directory.view();
+        return view.isComplete() && first().storeId() == storeId && census.isMajority(view);
     }
 
     private NodeInfo first() {

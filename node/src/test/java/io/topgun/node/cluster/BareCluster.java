@@ -18,12 +18,13 @@ import org.apache.pekko.cluster.typed.Join;
 final class BareCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** To terminate a system is then what a kill is to the others. And only its condition ends the wait, not its limit. */
     private static final String SETTINGS = """
-            pekko.coordinated-shutdown {
-              run-by-actor-system-terminate = off
-              phases.last-vote.timeout = 1h
-            }
+            # To terminate a system is then what a kill is to the others.
+            pekko.coordinated-shutdown.run-by-actor-system-terminate = off
+            # Only its condition ends the wait.
+            pekko.coordinated-shutdown.phases.last-vote.timeout = 1h
+            # As in a large cluster, where each sends heartbeats to some of the others.
+            pekko.cluster.failure-detector.monitored-by-nr-of-members = 4
             """;
 
     private final List<ActorSystem<Object>> nodes = new ArrayList<>();

@@ -4,21 +4,22 @@ import static io.topgun.node.cluster.Downing.Contact.INDIRECT;
 import static io.topgun.node.cluster.Downing.Contact.JOINING;
 import static io.topgun.node.cluster.Downing.Contact.REACHABLE;
 import static io.topgun.node.cluster.Downing.Contact.SILENT;
-import static io.topgun.node.cluster.Downing.Contact.SUSPECTED;
+import static io.topgun.node.cluster.Downing.Contact.UNKNOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.Downing.Contact;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class DowningTest {
     private static final long PATIENCE_MS = 5_000;
+    private static final long RESOLVER_MS = 7_000;
     /** Long enough for the next to have reported the one before, and too short for that one to be given up. */
-    private static final long STAGGER_MS = 4_000;
+    private static final long STAGGER_MS = 3_600;
 
     /** That of node 2. */
     private final Downing downing = new Downing(node(2), Duration.ofMillis(PATIENCE_MS));
@@ -29,16 +30,21 @@ class DowningTest {
 
     /** The numbers of those that are given up, of the nodes 1, 3, 4 and so on. */
     private List<Long> look(long nowMs, Contact... contacts) {
-        Map<NodeId, Contact> others = new TreeMap<>();
+        SortedMap<NodeId, Contact> others = new TreeMap<>();
         for (int i = 0; i < contacts.length; i++) {
             others.put(node(i == 0 ? 1 : i + 2), contacts[i]);
         }
         return downing.look(others, nowMs).stream().map(NodeId::uid).toList();
     }
 
-    private List<Long> givenUpInTheEnd(Contact... contacts) {
+    private List<Long> givenUpFirst(Contact... contacts) {
         assertEquals(List.of(), look(0, contacts));
         return look(PATIENCE_MS, contacts);
+    }
+
+    private List<Long> givenUpInTheEnd(Contact... contacts) {
+        look(0, contacts);
+        return look(RESOLVER_MS, contacts);
     }
 
     @Test
@@ -57,13 +63,19 @@ class DowningTest {
     }
 
     @Test
-    void shouldGoOnAsOneOfTwoHalves() {
-        assertEquals(List.of(1L), givenUpInTheEnd(SILENT));
+    void shouldGoOnAsTheHalfWithTheLowestAddress() {
+        assertEquals(List.of(3L, 4L), givenUpFirst(REACHABLE, SILENT, SILENT));
+    }
+
+    @Test
+    void shouldGoOnAsTheOtherHalfALittleLater() {
+        assertEquals(List.of(), givenUpFirst(SILENT, SILENT, REACHABLE));
+        assertEquals(List.of(1L, 3L), look(RESOLVER_MS - 1, SILENT, SILENT, REACHABLE));
     }
 
     @Test
     void shouldLeaveAMinorityToTheResolver() {
-        assertEquals(List.of(), givenUpInTheEnd(SILENT, SUSPECTED));
+        assertEquals(List.of(), givenUpInTheEnd(SILENT, SILENT));
     }
 
     @Test
@@ -71,28 +83,30 @@ class DowningTest {
         assertEquals(List.of(), givenUpInTheEnd(SILENT, SILENT, JOINING));
     }
 
+    /** As one that is cut off from a large cluster, of which it has missed only a few yet. */
     @Test
-    void shouldNotGiveUpANodeThatItHearsItself() {
-        assertEquals(List.of(), givenUpInTheEnd(REACHABLE, SUSPECTED));
+    void shouldMakeNoMajorityOfNodesThatItKnowsNothingOf() {
+        assertEquals(List.of(), givenUpInTheEnd(SILENT, UNKNOWN, UNKNOWN));
     }
 
     @Test
-    void shouldGiveUpOnlyTheHigherOfTwoThatCannotReachEachOther() {
-        assertEquals(List.of(3L), givenUpInTheEnd(INDIRECT, INDIRECT, REACHABLE, REACHABLE));
+    void shouldGiveUpTheHigherOfTwoThatCannotReachEachOtherFirst() {
+        assertEquals(List.of(3L), givenUpFirst(INDIRECT, INDIRECT, REACHABLE, REACHABLE));
+        assertEquals(List.of(1L, 3L), look(RESOLVER_MS - 1, INDIRECT, INDIRECT, REACHABLE, REACHABLE));
     }
 
     /** Red without {@link Downing}, and red with {@code down-all-when-unstable}. */
     @Test
     void shouldKeepHalfOfTheNodesUpWhileTheOthersDieOneAfterAnother() throws InterruptedException {
         try (BareCluster cluster = new BareCluster()) {
-            cluster.start(6);
+            cluster.start(8);
             long firstMs = NodeClock.awakeMs();
-            for (int index = 0; index < 3; index++) {
+            for (int index = 0; index < 4; index++) {
                 // When the fault comes, not a wait for anything.
                 Thread.sleep(Math.max(0, firstMs + index * STAGGER_MS - NodeClock.awakeMs()));
                 cluster.kill(index);
             }
-            cluster.awaitOnly(3, 6);
+            cluster.awaitOnly(4, 8);
         }
     }
 }

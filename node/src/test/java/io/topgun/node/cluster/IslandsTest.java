@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.topgun.node.cluster.Islands.Sighting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -21,6 +23,10 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RARP;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import scala.Option;
@@ -169,6 +175,25 @@ class IslandsTest {
                 .atMost(PATIENCE)
                 .until(() -> Cluster.get(other).selfMember().status().equals(MemberStatus.up()));
         assertEquals(Set.of(), greater);
+    }
+
+    /** As from a node that has talked to an earlier one at this address, and so needs no answer to its handshake. */
+    @Test
+    void shouldPassOnOnlySightingsOfItsOwnCluster() {
+        ActorSystem<Object> node = start(1);
+        TestProbe<Sighting> probe = TestProbe.create(node);
+        Adapter.toClassic(node).getEventStream().subscribe(Adapter.toClassic(probe.getRef()), Sighting.class);
+        NodeId foreign = new NodeId("pekko://staging@127.0.0.2:7270", 2);
+        Sighting own = new Sighting(node(3), List.of(node(3), node(4)), true);
+        Serialization serialization = SerializationExtension.get(Adapter.toClassic(node));
+        for (Sighting sighting : List.of(new Sighting(foreign, List.of(foreign), false), own)) {
+            Serializer serializer = serialization.findSerializerFor(sighting);
+            String manifest = Serializers.manifestFor(serializer, sighting);
+            serialization
+                    .deserialize(serializer.toBinary(sighting), serializer.identifier(), manifest)
+                    .get();
+        }
+        probe.expectMessage(own);
     }
 
     private static String address(ActorSystem<Object> node) {

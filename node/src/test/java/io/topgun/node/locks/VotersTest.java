@@ -28,7 +28,7 @@ class VotersTest {
     }
 
     /** Nodes by the numbers of their stores; those below zero are about to leave. */
-    private static ClusterView cluster(long... stores) {
+    static ClusterView cluster(long... stores) {
         List<NodeInfo> nodes = LongStream.of(stores)
                 .mapToObj(store -> node(Math.abs(store), true, store < 0))
                 .toList();
