@@ -18,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a node that reaches half of the members or more give up those that are silent, one by one, each before the split brain
- * resolver would decide; that is left with the minorities. It decides about all at once, and ends healthy nodes where we need not: all of
- * them if one of the silent had reported another before it failed itself (akka/akka-core#32794), both of two that cannot reach each
- * other, and one of two halves, though the other may be dead. Two halves that both go on merge again, by {@link Islands}.
+ * Has a node that reaches half of the members or more give up those that are silent, one by one, before the split brain resolver would
+ * decide. Two halves that both go on merge again, by {@link Islands}.
+ *
+ * <p>The resolver is left with minorities, as it ends healthy nodes where replicas that merge need not: all of them if one of the silent
+ * had reported another before it failed itself (akka/akka-core#32794), both of two that cannot reach each other, and one of two halves
+ * though the other may be dead.
  */
 final class Downing {
     private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
