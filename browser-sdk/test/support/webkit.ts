@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
 import type { Browser } from 'playwright-core';
+import { freePort } from './free-port.ts';
 import { until } from './until.ts';
 
 /*
@@ -43,14 +42,6 @@ async function ask(at: string, method: string, path: string, body?: object): Pro
   const { value } = (await response.json()) as Answer;
   if (!response.ok) throw new Error(`${method} ${path}: ${value.error}: ${value.message}`);
   return value;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 /** A session: a browser with storage of its own, in which one command runs at a time, in one of its windows. */
