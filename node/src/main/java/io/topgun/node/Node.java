@@ -30,6 +30,7 @@ import io.topgun.node.hub.Hub;
 import io.topgun.node.hub.SourceBoard;
 import io.topgun.node.locks.Locks;
 import io.topgun.node.partition.InHand;
+import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.RemotePeers;
@@ -49,6 +50,7 @@ import io.topgun.protocol.Level;
 import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +87,7 @@ final class Node {
     private final InHand inHand = new InHand();
     private final Selections selections = new Selections();
     private final RocksPersistence store;
+    private final Incarnations incarnations;
     private final Membership membership;
     private final DistributedDirectory directory;
     private final Seeds seeds;
@@ -114,6 +117,8 @@ final class Node {
         clock = NodeClock.system(ClockSettings.of(settings.section("clock")));
         system = ActorSystem.create(Behaviors.empty(), settings.cluster().name(), settings.config());
         store = RocksPersistence.get(system);
+        String storeDir = settings.config().getString(RocksPersistence.CONFIG + ".dir");
+        incarnations = StoredPartitions.begin(store, Path.of(storeDir, "incarnations"));
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store));
         dataDir = settings.dataDir().toFile();
@@ -212,7 +217,8 @@ final class Node {
                 new RemoteWrites.Ports(directory, replicas, peers, () -> takesWrites, NodeClock::awakeMs);
         ActorRef<RemoteWrites.Command> writes =
                 system.systemActorOf(RemoteWrites.create(gridSettings, ports), "remote-writes", Props.empty());
-        return new NodeGrid(new NodeGrid.Ports(directory, replicas, peers, hub, writes, clock, () -> takesWrites));
+        return new NodeGrid(
+                new NodeGrid.Ports(directory, replicas, incarnations, peers, hub, writes, clock, () -> takesWrites));
     }
 
     private void watch(SyncRoute sync, Locks locks) {
@@ -280,6 +286,7 @@ final class Node {
                 SipHash.random(),
                 replicas,
                 () -> fault(store.failure()),
+                incarnations,
                 directory,
                 peers,
                 level(settings),

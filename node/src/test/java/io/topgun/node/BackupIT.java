@@ -4,6 +4,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.client.TopGunClient;
+import io.topgun.crdt.Partitions;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.Position;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +69,48 @@ class BackupIT {
             try (NodeProcess again = NodeProcess.start(copy, "")) {
                 assertEquals(List.of(), SteadyWriter.lost(again.port(), "steady", before));
             }
+        }
+    }
+
+    /** As from the snapshot of a volume, of which nobody tells the node: it gives other changes the numbers that a client has seen. */
+    @Test
+    void shouldBringAClientUpToDateThatHasSeenMoreThanADiskThatWasPutBack() throws Exception {
+        Path data = dir.resolve("data");
+        Path snapshot = Files.createDirectory(dir.resolve("snapshot"));
+        Map<Integer, Position> kept;
+        Map<Integer, Position> lost;
+        try (NodeProcess node = NodeProcess.start(data, "")) {
+            kept = write(node, "before");
+            node.halt(true);
+            copy(data, snapshot);
+            node.halt(false);
+            lost = write(node, "lost");
+        }
+        try (NodeProcess node = NodeProcess.start(snapshot, "")) {
+            write(node, "behind");
+            assertEquals(List.of(Message.Snapshot.class), answers(node, kept));
+            assertEquals(List.of(Message.Digest.class), answers(node, lost));
+        }
+    }
+
+    /** Gives one entry a value; the position of who has seen it. */
+    private static Map<Integer, Position> write(NodeProcess node, String value) throws IOException {
+        try (TopGunClient client = TopGunClient.connect(url(node))) {
+            client.getMap("m", String.class).set("k", value).join();
+        }
+        int partition = Partitions.of("k");
+        return StoreContent.of(node.port(), List.of("m")).positions().subMap(partition, partition + 1);
+    }
+
+    /** What a client that comes back is told of that entry's partition. */
+    private static List<Class<?>> answers(NodeProcess node, Map<Integer, Position> positions) throws IOException {
+        try (RawPeer peer = RawPeer.greeted(node.port(), "reader")) {
+            peer.send(new Message.Subscribe(1, List.of("m"), positions));
+            return peer.untilSynced().stream()
+                    .filter(message -> !(message instanceof Message.Snapshot chunk
+                            && chunk.entries().isEmpty()))
+                    .<Class<?>>map(Message::getClass)
+                    .toList();
         }
     }
 

@@ -1,12 +1,7 @@
 package io.topgun.node.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import io.topgun.node.files.TextFile;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,15 +26,11 @@ public final class Seeds {
 
     private static Map<String, Replicas> read(Path file) {
         Map<String, Replicas> members = new TreeMap<>();
-        try {
-            for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-                String[] parts = line.split(" ", 2);
-                members.put(parts[0], parts.length == 2 ? new Replicas(parts[1]) : Replicas.NONE);
-            }
-            return members;
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read " + file + ": " + e, e);
+        for (String line : TextFile.read(file)) {
+            String[] parts = line.split(" ", 2);
+            members.put(parts[0], parts.length == 2 ? new Replicas(parts[1]) : Replicas.NONE);
         }
+        return members;
     }
 
     /** What each member had, this node too, as {@code host:port}, when the cluster was last seen whole. */
@@ -89,17 +80,7 @@ public final class Seeds {
     private void write(Map<String, Replicas> members) {
         List<String> lines = new ArrayList<>();
         members.forEach((member, replicas) -> lines.add(member + " " + replicas.letters()));
-        try {
-            Path draft = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(draft, lines);
-            // Else a power failure could leave the new name with nothing behind it.
-            try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            kept = members;
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot write " + file + ": " + e, e);
-        }
+        TextFile.replace(file, lines);
+        kept = members;
     }
 }

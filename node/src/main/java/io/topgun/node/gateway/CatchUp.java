@@ -58,18 +58,18 @@ final class CatchUp {
     }
 
     /** From where a partition is read, by what the client has of it. */
-    Cursor start(int partition, Source source) {
+    Cursor start(int partition, Source source, Grid grid) {
         Position position = positions.get(partition);
         if (position == null) {
             return Cursor.START;
         }
-        return isAt(partition, position, source) ? Cursor.at(position.seq()) : Cursor.NOWHERE;
+        return isAt(partition, position, source, grid) ? Cursor.at(position.seq()) : Cursor.NOWHERE;
     }
 
-    private boolean isAt(int partition, Position position, Source source) {
+    private boolean isAt(int partition, Position position, Source source, Grid grid) {
         return !forgotten.get(partition)
                 && position.storeId() == source.storeId()
-                && position.incarnation() <= source.incarnation();
+                && (position.incarnation() == source.incarnation() || grid.goesOnFrom(source, partition, position));
     }
 
     /**
@@ -89,7 +89,8 @@ final class CatchUp {
             return;
         }
         positions.forEach((partition, position) -> sources.of(partition)
-                .filter(source -> isAt(partition, position, source) && grid.endsWith(source, partition, position.seq()))
+                .filter(source ->
+                        isAt(partition, position, source, grid) && grid.endsWith(source, partition, position.seq()))
                 .ifPresent(source -> done(partition)));
     }
 

@@ -6,6 +6,7 @@ import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.SharedChunk;
+import io.topgun.protocol.Position;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +24,12 @@ interface Grid {
 
     /** Asks the replica that a partition is read from. Question or answer may be lost. */
     void ask(Source source, int partition, PartitionReplica.Command question);
+
+    /**
+     * Whether the log of the replica that a partition is read from goes on from a position that was taken in another incarnation of its
+     * store; false where that is not known here.
+     */
+    boolean goesOnFrom(Source source, int partition, Position earlier);
 
     /**
      * Whether the log of the replica that a partition is read from ends with this change; false where that is not known here. True to who

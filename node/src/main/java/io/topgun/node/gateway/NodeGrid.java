@@ -7,11 +7,13 @@ import io.topgun.node.hub.Source;
 import io.topgun.node.hub.Subscriber;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Cursor;
+import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.Position;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,12 +30,14 @@ public final class NodeGrid implements Grid {
     /**
      * What the grid is made of.
      *
+     * @param incarnations of this node's store
      * @param writes takes the operations that no replica here does
      * @param takesWrites whether the replicas of this node do
      */
     public record Ports(
             Directory directory,
             LocalReplicas replicas,
+            Incarnations incarnations,
             Peers peers,
             ActorRef<Hub.Command> hub,
             ActorRef<RemoteWrites.Command> writes,
@@ -85,6 +89,11 @@ public final class NodeGrid implements Grid {
         } else {
             ports.peers().tell(source.node(), partition, question);
         }
+    }
+
+    @Override
+    public boolean goesOnFrom(Source source, int partition, Position earlier) {
+        return source.ref() == 0 && ports.incarnations().of(partition).includes(earlier.incarnation(), earlier.seq());
     }
 
     @Override

@@ -331,7 +331,7 @@ final class Reads {
             catchUp.compare(partition); // when there is one
             return;
         }
-        Cursor from = catchUp.start(partition, source.get());
+        Cursor from = catchUp.start(partition, source.get(), grid);
         Optional<SharedChunk> shared =
                 catchUp.mayTrustLogs() ? grid.recent(source.get(), partition, catchUp.maps(), from) : Optional.empty();
         shared.ifPresentOrElse(

@@ -11,6 +11,7 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.InHand;
+import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.Peers;
@@ -78,6 +79,7 @@ public final class ReplicaMain {
                 SipHash.random(),
                 replicas,
                 Optional::empty,
+                Incarnations.UNKNOWN,
                 directory,
                 Peers.NONE,
                 Level.PERSISTED,

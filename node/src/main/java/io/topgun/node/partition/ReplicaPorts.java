@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  * @param sip what keys are hashed with, the same in the whole process
  * @param replicas where it can be found while it lives
  * @param storeFault why the store takes no writes, if it takes none
+ * @param incarnations of the store
  * @param directory of the cluster's nodes
  * @param peers the way to the siblings
  * @param journaled the level of what the journal has confirmed
@@ -25,6 +26,7 @@ public record ReplicaPorts(
         SipHash sip,
         LocalReplicas replicas,
         Supplier<Optional<String>> storeFault,
+        Incarnations incarnations,
         Directory directory,
         Peers peers,
         Level journaled,

@@ -60,7 +60,7 @@ final class Replicator {
         this.steadyMs = steadyMs;
         this.asker = asker;
         this.self = ports.directory().view().own();
-        this.shipping = new Shipping(self.id(), self.storeId(), self.incarnation(), settings.tailBytesMax());
+        this.shipping = new Shipping(self, ports.incarnations().of(partition), settings.tailBytesMax());
         this.patrol = new Patrol(settings.compareEvery().toMillis());
         this.notes = new LiveNotes(self.storeId(), settings.retention());
         this.handOver = new HandOver(partition, ports);

@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
@@ -11,17 +12,15 @@ import java.util.Optional;
 
 /** How a replica ships its log: every rule about what a sibling that asks is sent, and when. */
 final class Shipping {
-    private final NodeId self;
-    private final long storeId;
-    private final long incarnation;
+    private final NodeInfo self;
+    private final Lineage lineage;
     private final Tail tail;
     private final Followers followers = new Followers();
 
     /** A log that is shipped, of this run of a node and its store. */
-    Shipping(NodeId self, long storeId, long incarnation, int tailBytesMax) {
+    Shipping(NodeInfo self, Lineage lineage, int tailBytesMax) {
         this.self = self;
-        this.storeId = storeId;
-        this.incarnation = incarnation;
+        this.lineage = lineage;
         this.tail = new Tail(tailBytesMax);
     }
 
@@ -134,11 +133,13 @@ final class Shipping {
     }
 
     private boolean isOfThisLog(LogPosition position, PartitionState state) {
-        return position.storeId() == storeId && position.incarnation() <= incarnation && position.seq() <= state.seq();
+        return position.storeId() == self.storeId()
+                && lineage.includes(position.incarnation(), position.seq())
+                && position.seq() <= state.seq();
     }
 
     private LogPosition position(Cursor cursor, boolean isComplete) {
-        return new LogPosition(storeId, incarnation, cursor, isComplete);
+        return new LogPosition(self.storeId(), self.incarnation(), cursor, isComplete);
     }
 
     private Replication.Shipment shipment(
@@ -149,7 +150,7 @@ final class Shipping {
             List<byte[]> blocks,
             PartitionState state,
             ReplicaState own) {
-        return new Replication.Shipment(self, from, isGood, next, more, blocks, state.frontierMs(), own);
+        return new Replication.Shipment(self.id(), from, isGood, next, more, blocks, state.frontierMs(), own);
     }
 
     private static List<byte[]> blocks(List<Entry> entries) {

@@ -1,19 +1,29 @@
 package io.topgun.node.partition;
 
+import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.files.TextFile;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.persistence.rocksdb.RocksReadJournal;
 import io.topgun.persistence.rocksdb.RocksStoreException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the disk has of the partitions while no replicas run. */
 public final class StoredPartitions {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredPartitions.class);
     private static final String ID_PREFIX = "partition-";
     private static final int READS = 8;
 
@@ -42,6 +52,27 @@ public final class StoredPartitions {
                     all.forEach(one -> states.put(one.partition(), one.state()));
                     return states;
                 });
+    }
+
+    /**
+     * Notes in a file where the logs end that this incarnation of the store begins with; before any replica runs, and not on the thread
+     * of an actor.
+     */
+    public static Incarnations begin(RocksPersistence store, Path file) {
+        long[] stored = new long[Partitions.COUNT];
+        Arrays.setAll(stored, partition -> store.highestSequenceNr(id(partition)));
+        Incarnations now = read(file).begin(store.incarnation(), partition -> stored[partition]);
+        TextFile.replace(file, now.lines());
+        return now;
+    }
+
+    private static Incarnations read(Path file) {
+        try {
+            return Files.exists(file) ? Incarnations.parse(TextFile.read(file)) : Incarnations.UNKNOWN;
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            LOG.warn("{} is damaged, so who was here before compares digests: {}", file, e.getMessage());
+            return Incarnations.parse(List.of());
+        }
     }
 
     /**

@@ -11,14 +11,20 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.hub.Hub;
+import io.topgun.node.hub.Source;
 import io.topgun.node.partition.Apply;
+import io.topgun.node.partition.Cursor;
+import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.Submission;
 import io.topgun.protocol.Level;
+import io.topgun.protocol.Position;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +40,7 @@ class NodeGridTest {
     private final NodeGrid grid = new NodeGrid(new NodeGrid.Ports(
             new GivenDirectory(() -> new ClusterView(nodes.getFirst().id(), nodes)),
             new LocalReplicas(),
+            Incarnations.UNKNOWN.begin(3, partition -> 5),
             (to, partition, command) -> {},
             TestInbox.<Hub.Command>create().getRef(),
             writes.getRef(),
@@ -58,6 +65,34 @@ class NodeGridTest {
     void shouldRefuseWritesWhenItsClockHasSteppedAndItIsAlone() {
         wallMs += 600_000;
         assertTrue(grid.fault().isPresent());
+    }
+
+    private Cursor start(Position position, int ref) {
+        return new CatchUp(1, Set.of("m"), Map.of(PARTITION, position)).start(PARTITION, source(ref), grid);
+    }
+
+    private Source source(int ref) {
+        return new Source(nodes.getFirst().id(), 77, 3, ref, 9);
+    }
+
+    @Test
+    void shouldReadFromAPositionOnlyWhereTheLogIsKnownToGoOnFromIt() {
+        assertEquals(Cursor.at(6), start(new Position(77, 3, 6), 0));
+        assertEquals(Cursor.at(5), start(new Position(77, 2, 5), 0));
+        assertEquals(Cursor.NOWHERE, start(new Position(77, 2, 6), 0), "the disk has lost that change");
+        assertEquals(Cursor.NOWHERE, start(new Position(77, 4, 5), 0), "of a later incarnation");
+        assertEquals(Cursor.NOWHERE, start(new Position(78, 3, 5), 0), "of another store");
+        assertEquals(Cursor.at(6), start(new Position(77, 3, 6), 1));
+        assertEquals(Cursor.NOWHERE, start(new Position(77, 2, 5), 1), "only the other node knows");
+    }
+
+    @Test
+    void shouldCompareWhatTheClientMayHaveGivenUp() {
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(0, new Position(77, 3, 5)));
+        catchUp.forgetPosition(0);
+        catchUp.forgetPosition(1);
+        assertEquals(Cursor.NOWHERE, catchUp.start(0, source(0), grid));
+        assertEquals(Cursor.START, catchUp.start(1, source(0), grid), "it had nothing");
     }
 
     /** As behind a disk that hangs: what all clients together send must leave room for the rest. */

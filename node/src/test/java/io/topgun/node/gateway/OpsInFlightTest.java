@@ -18,6 +18,7 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Op;
+import io.topgun.protocol.Position;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
 import java.util.ArrayList;
@@ -57,6 +58,11 @@ class OpsInFlightTest {
         @Override
         public void ask(Source source, int partition, PartitionReplica.Command question) {
             throw new AssertionError("operations ask nothing");
+        }
+
+        @Override
+        public boolean goesOnFrom(Source source, int partition, Position earlier) {
+            throw new AssertionError("operations look at no log");
         }
 
         @Override

@@ -189,6 +189,11 @@ final class SessionPeer {
         }
 
         @Override
+        public boolean goesOnFrom(Source source, int partition, Position earlier) {
+            return earlier.incarnation() < source.incarnation();
+        }
+
+        @Override
         public boolean endsWith(Source source, int partition, long seq) {
             return ends.test(source, partition, seq);
         }

@@ -101,6 +101,7 @@ class JournalFailureTest {
                         Histories.SIP,
                         replicas,
                         storeFault::get,
+                        Incarnations.UNKNOWN,
                         new SoleDirectory(new NodeInfo(new NodeId("test", 1), 1, 1, "", true, false, Replicas.NONE)),
                         Peers.NONE,
                         Level.PERSISTED,

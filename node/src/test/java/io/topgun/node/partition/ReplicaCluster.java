@@ -247,6 +247,7 @@ final class ReplicaCluster implements AutoCloseable {
                             Histories.SIP,
                             replicas,
                             Optional::empty,
+                            Incarnations.UNKNOWN,
                             this,
                             this,
                             Level.PERSISTED,

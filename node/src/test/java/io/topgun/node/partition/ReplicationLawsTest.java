@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -20,7 +21,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** Laws of three replicas of a partition, whatever is lost, duplicated, delayed, reordered, cut off, restarted or wiped between them. */
+/** Laws of three replicas of a partition, whatever is lost, duplicated, delayed, reordered, cut off, restarted, wiped or put back between them. */
 class ReplicationLawsTest {
     private static final int COUNT = 3;
 
@@ -49,6 +50,9 @@ class ReplicationLawsTest {
         record HandOver(int machine) implements Fate {}
 
         record Wipe(int machine) implements Fate {}
+
+        /** A snapshot of its disk is taken; the second time in a run that one is put back. */
+        record Snapshot(int machine) implements Fate {}
     }
 
     @Provide
@@ -77,6 +81,7 @@ class ReplicationLawsTest {
                 Tuple.of(2, machines.map(Fate.Fail::new)),
                 Tuple.of(2, machines.map(Fate.HandOver::new)),
                 Tuple.of(5, machines.map(Fate.Start::new)),
+                Tuple.of(2, machines.map(Fate.Snapshot::new)),
                 Tuple.of(1, machines.map(Fate.Wipe::new)));
         return each.list().ofMinSize(20).ofMaxSize(200);
     }
@@ -85,6 +90,7 @@ class ReplicationLawsTest {
     private static final class Run {
         final SimulatedReplicas replicas = new SimulatedReplicas(COUNT);
         private final Map<SimulatedReplicas.Machine, List<Entry>> owed = new HashMap<>();
+        private Optional<Runnable> putBack = Optional.empty();
         private int wiped;
 
         Run() {
@@ -104,6 +110,7 @@ class ReplicationLawsTest {
                 case Fate.Fail fail -> machine(fail.machine()).fail();
                 case Fate.Start start -> start(machine(start.machine()));
                 case Fate.Wipe wipe -> wipe(machine(wipe.machine()));
+                case Fate.Snapshot snapshot -> snapshot(machine(snapshot.machine()));
                 case Fate.HandOver handOver -> handOver(machine(handOver.machine()));
             }
             stopWhoHasHandedOver();
@@ -151,6 +158,14 @@ class ReplicationLawsTest {
             }
         }
 
+        private void snapshot(SimulatedReplicas.Machine machine) {
+            if (putBack.isEmpty()) {
+                putBack = Optional.of(machine.snapshot());
+            } else if (wiped++ == 0) {
+                putBack.get().run();
+            }
+        }
+
         private void write(SimulatedReplicas.Machine machine, List<Op> ops) {
             if (machine.takesWrites()) {
                 List<Entry> cells = new ArrayList<>();
@@ -180,6 +195,7 @@ class ReplicationLawsTest {
                             .logs()
                             .of(source.storeId)
                             .filter(LogPosition::isComplete)
+                            .filter(position -> wiped == 0 || source.goesOnFrom(position))
                             .ifPresent(position -> {
                                 assertTrue(position.seq() <= source.state.seq(), "ahead of the log");
                                 source.written.stream()

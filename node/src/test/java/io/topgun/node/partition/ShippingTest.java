@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.Replicas;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
@@ -23,7 +25,10 @@ class ShippingTest {
     private static final long INCARNATION = 3;
 
     private final PartitionState state = Histories.state();
-    private final Shipping shipping = new Shipping(SELF, STORE, INCARNATION, 1_000);
+    private final Shipping shipping = new Shipping(
+            new NodeInfo(SELF, STORE, INCARNATION, "", true, false, Replicas.NONE),
+            Incarnations.UNKNOWN.begin(INCARNATION, partition -> 0).of(0),
+            1_000);
 
     ShippingTest() {
         shipping.restart(0);
@@ -147,6 +152,9 @@ class ShippingTest {
                     isRefused(new LogPosition(STORE + 1, INCARNATION, Cursor.at(1), true), isWhole), "another store");
             assertTrue(
                     isRefused(new LogPosition(STORE, INCARNATION + 1, Cursor.at(1), true), isWhole), "a later start");
+            assertTrue(
+                    isRefused(new LogPosition(STORE, INCARNATION - 1, Cursor.at(1), true), isWhole),
+                    "a change that the disk has lost");
             assertTrue(isRefused(at(2), isWhole), "ahead of the log");
         }
         assertEquals(1, shipping.lag(), "none of them acknowledges anything");

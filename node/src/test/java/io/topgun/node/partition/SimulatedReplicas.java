@@ -70,6 +70,7 @@ final class SimulatedReplicas {
         private List<Event> journal = new ArrayList<>();
         long storeId;
         private long incarnation;
+        private Incarnations incarnations = Incarnations.UNKNOWN;
         private long uid;
         private NodeInfo info;
         PartitionState state = Histories.state();
@@ -118,6 +119,7 @@ final class SimulatedReplicas {
                 EventSerializer serializer = new EventSerializer();
                 state.apply((Event) serializer.fromBinary(serializer.toBinary(event), serializer.manifest(event)));
             }
+            incarnations = incarnations.begin(incarnation, partition -> journal.size());
             info = info(ReplicaState.ABSENT);
             Replicator started = new Replicator(
                     0,
@@ -180,6 +182,25 @@ final class SimulatedReplicas {
             format();
         }
 
+        /** What stops it, and starts it on its disk as that is now. */
+        Runnable snapshot() {
+            List<Event> events = List.copyOf(journal);
+            Incarnations noted = incarnations;
+            return () -> {
+                stop();
+                lost.add(state);
+                journal = new ArrayList<>(events);
+                incarnations = noted;
+                written.removeIf(one -> one.seq() > events.size());
+                start();
+            };
+        }
+
+        /** Whether its log, as far as it can tell, goes on from a position of its store. */
+        boolean goesOnFrom(LogPosition position) {
+            return incarnations.of(0).includes(position.incarnation(), position.seq());
+        }
+
         private void report(ReplicaState own) {
             if (own != own()) {
                 info = info(own);
@@ -193,6 +214,7 @@ final class SimulatedReplicas {
                     Histories.SIP,
                     new LocalReplicas(),
                     () -> fault,
+                    incarnations,
                     new GivenDirectory(() -> SimulatedReplicas.this.view(this)),
                     (to, partition, command) -> network.add(new Message(this, to, command)),
                     Level.PERSISTED,

@@ -58,9 +58,17 @@ public final class RocksPersistence implements Extension {
         return store.identity().storeId();
     }
 
-    /** Which opening of the database this is: 1 at the first, raised and synced at each. */
+    /** Which opening of the database this is: 1 at the first, raised and synced at each, to the seconds since 1970 at least. */
     public long incarnation() {
         return store.identity().incarnation();
+    }
+
+    /**
+     * The number of the last event that an id was ever given, of those that are committed; 0 if none. It reads the disk: not for the thread
+     * of an actor.
+     */
+    public long highestSequenceNr(String persistenceId) {
+        return events.highestSequenceNr(persistenceId);
     }
 
     /** Whether writes are taken, and why not; cheap enough for a readiness probe. */

@@ -4,6 +4,7 @@ import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -78,10 +79,10 @@ final class RocksStore implements AutoCloseable {
         Path dir = Files.createDirectories(opening.settings().dir().resolve("db"));
         Database database = Database.open(opening.settings(), dir);
         try {
-            StoreIdentity next =
-                    StoreIdentity.next(database.db().get(database.family(Column.META), Keys.STORE), opening.random());
+            byte[] stored = database.db().get(database.family(Column.META), Keys.STORE);
+            StoreIdentity next = StoreIdentity.next(stored, opening.random(), Instant.now());
             Path mark = opening.settings().dir().resolve(RESTORED);
-            StoreIdentity identity = Files.exists(mark) ? StoreIdentity.next(null, opening.random()) : next;
+            StoreIdentity identity = Files.exists(mark) ? StoreIdentity.first(opening.random()) : next;
             try (WriteOptions synced = new WriteOptions().setSync(true)) {
                 database.db().put(database.family(Column.META), synced, Keys.STORE, identity.encoded());
             }

@@ -2,6 +2,7 @@ package io.topgun.persistence.rocksdb;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Who a store is, and which of its lives this is.
  *
  * @param storeId random, made with the database
- * @param incarnation raised and synced at each open, 1 at the first
+ * @param incarnation 1 at the first open; raised and synced at each later one, to the seconds since 1970 if these are more. By a count
+ *     alone a disk that is put back to an earlier state would give out the same ones again
  */
 record StoreIdentity(long storeId, long incarnation) {
     /** Raise it when an older version could not read what this one writes. */
@@ -17,9 +19,13 @@ record StoreIdentity(long storeId, long incarnation) {
 
     private static final int BYTES = 1 + 2 * Long.BYTES;
 
+    static StoreIdentity first(LongSupplier random) {
+        return new StoreIdentity(random.getAsLong(), 1);
+    }
+
     /** The identity of the life that begins now, after the one that was read. */
-    static StoreIdentity next(byte @Nullable [] stored, LongSupplier random) {
-        if (stored == null) return new StoreIdentity(random.getAsLong(), 1);
+    static StoreIdentity next(byte @Nullable [] stored, LongSupplier random, Instant now) {
+        if (stored == null) return first(random);
         if (stored.length < 1 || stored[0] != FORMAT)
             throw new RocksStoreException(
                     Reason.FORMAT,
@@ -27,7 +33,7 @@ record StoreIdentity(long storeId, long incarnation) {
         if (stored.length != BYTES)
             throw new RocksStoreException(Reason.CORRUPT, "the store's identity has " + stored.length + " bytes");
         ByteBuffer in = ByteBuffer.wrap(stored);
-        return new StoreIdentity(in.getLong(1), in.getLong(1 + Long.BYTES) + 1);
+        return new StoreIdentity(in.getLong(1), Math.max(in.getLong(1 + Long.BYTES) + 1, now.getEpochSecond()));
     }
 
     byte[] encoded() {

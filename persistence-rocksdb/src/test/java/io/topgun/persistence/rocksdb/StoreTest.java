@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -88,11 +89,14 @@ class StoreTest {
             first = store.store().identity();
         }
         assertEquals(1, first.incarnation());
-        for (long incarnation = 2; incarnation < 5; incarnation++) {
+        // A copy of the disk as it is now must not come to the same ones.
+        long before = Instant.now().getEpochSecond() - 1;
+        for (int i = 0; i < 3; i++) {
             try (TestStore store = new TestStore(dir)) {
-                assertEquals(
-                        new StoreIdentity(first.storeId(), incarnation),
-                        store.store().identity());
+                StoreIdentity now = store.store().identity();
+                assertEquals(first.storeId(), now.storeId());
+                assertTrue(now.incarnation() > before, "also within one second");
+                before = now.incarnation();
             }
         }
         try (TestStore other = new TestStore(dir.resolve("other"))) {
@@ -115,7 +119,7 @@ class StoreTest {
             assertEquals(List.of("a"), store.texts("p"));
         }
         try (TestStore store = new TestStore(dir)) {
-            assertEquals(new StoreIdentity(copy.storeId(), 2), store.store().identity(), "it is said once");
+            assertEquals(copy.storeId(), store.store().identity().storeId(), "it is said once");
         }
     }
 

@@ -1,0 +1,5 @@
+/** Small files beside the store. */
+@NullMarked
+package io.topgun.node.files;
+
+import org.jspecify.annotations.NullMarked;
