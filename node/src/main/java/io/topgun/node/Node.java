@@ -297,8 +297,7 @@ final class Node {
                 SlotKeeper.create(settings.cluster(), replicaSettings, ports, directory, vacancies),
                 "slot-keeper",
                 Props.empty());
-        membership.join(
-                settings.cluster().seeds(), seeds, directory, settings.cluster().grace());
+        membership.join(settings.cluster(), seeds, directory);
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeServiceUnbind(),

@@ -26,12 +26,14 @@ import org.apache.pekko.cluster.typed.Down;
 /**
  * Brings together what belongs together: halves that are cut off from each other both go on, a node that is started again where it reaches
  * nobody begins a cluster of its own, and two clusters do not find each other by themselves. So each node calls on those that it knew and
- * that are not members. Where two clusters meet, the nodes of the smaller one end, to be started again and join the other.
+ * that are not members or do not answer. Where two clusters meet, the nodes of the smaller one end, to be started again and join the other.
  */
 public final class Islands extends AbstractBehavior<Islands.Command> {
-    private static final Duration EVERY = Duration.ofSeconds(4);
+    /** Several times while a new node listens for it, {@link Joining#LISTEN}. */
+    private static final Duration EVERY = Duration.ofSeconds(1);
+
     /** How long two clusters must have seen each other: a node that just joined is not known to all at once. */
-    private static final long CONFIRMED_MS = 3_000;
+    private static final long CONFIRMED_MS = 4_000;
 
     private static final long FORGOTTEN_MS = 20_000;
 
@@ -125,7 +127,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
         contacts.values().removeIf(contact -> nowMs - contact.lastMs() > FORGOTTEN_MS);
         if (isMember()) {
             Set<String> strangers = new HashSet<>(known);
-            view.nodes().forEach(node -> strangers.remove(node.id().address()));
+            view.nodes().stream()
+                    .filter(NodeInfo::isReachable)
+                    .forEach(node -> strangers.remove(node.id().address()));
             strangers.forEach(address -> tell(address, false));
         }
     }

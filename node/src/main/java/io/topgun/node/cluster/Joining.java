@@ -1,19 +1,27 @@
 package io.topgun.node.cluster;
 
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
-/** A node's way into the cluster: it asks its seeds, and as long as none answers looks again whom their names stand for. */
+/**
+ * A node's way into the cluster: it asks its seeds, and as long as none answers looks again whom their names stand for. Members of a
+ * cluster that misses a node at its address call on it ({@link Islands}), and are seeds too of one that is new.
+ */
 final class Joining {
     private static final Duration AGAIN = Duration.ofSeconds(10);
     /** Of several nodes that start at once the first begins the cluster some moments after the others have asked it. */
@@ -23,62 +31,99 @@ final class Joining {
     /** Of several that begin because nobody answers, each must have been found by the next. */
     private static final Duration PATIENCE_MIN = AGAIN.multipliedBy(3);
 
-    private record Look(boolean isSoon) {}
+    /** The node that was here has been silent since before this one started: the others miss it after 3 s, and call within another. */
+    static final Duration LISTEN = Duration.ofSeconds(5);
+
+    private sealed interface Command {}
+
+    private record Look(boolean isSoon) implements Command {}
+
+    private record Called(Islands.Sighting by) implements Command {}
+
+    private record Listened() implements Command {}
 
     private final ActorSystem<?> system;
     private final List<String> told;
     private final Seeds seeds;
     private final Duration patience;
     private final long sinceNanos = System.nanoTime();
+    private final Set<String> callers = new LinkedHashSet<>();
     private List<Address> asked = List.of();
+    private boolean isListening;
 
-    private Joining(ActorSystem<?> system, List<String> told, Seeds seeds, Duration patience) {
+    private Joining(ActorSystem<?> system, List<String> told, Seeds seeds, Duration patience, boolean mayBeMissed) {
         this.system = system;
         this.told = told;
         this.seeds = seeds;
         this.patience = patience.compareTo(PATIENCE_MIN) > 0 ? patience : PATIENCE_MIN;
+        this.isListening = mayBeMissed;
     }
 
     /**
      * Asks the seeds that a node was told of; gives those that were asked.
      *
      * @param patience how long those who are away are given to come back
+     * @param mayBeMissed whether a cluster may know this address, of which the disk tells nothing: with nobody to ask it listens before it
+     *     begins one, in which it would show empty maps and give locks that others hold
      */
-    static List<Address> start(ActorSystem<?> system, List<String> told, Seeds seeds, Duration patience) {
-        Joining joining = new Joining(system, told, seeds, patience);
+    static List<Address> start(
+            ActorSystem<?> system, List<String> told, Seeds seeds, Duration patience, boolean mayBeMissed) {
+        Joining joining = new Joining(system, told, seeds, patience, mayBeMissed);
         joining.ask(false);
         List<Address> asked = joining.asked;
         // Names are looked up, and a name service may take its time.
-        system.systemActorOf(joining.behavior(), "joining", DispatcherSelector.blocking());
+        system.systemActorOf(Behaviors.setup(joining::behavior), "joining", DispatcherSelector.blocking());
         return asked;
     }
 
-    private Behavior<Look> behavior() {
+    private Behavior<Command> behavior(ActorContext<Command> context) {
+        if (isListening) {
+            ActorRef<Islands.Sighting> calls = context.messageAdapter(Islands.Sighting.class, Called::new);
+            system.eventStream().tell(new EventStream.Subscribe<>(Islands.Sighting.class, calls));
+        }
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Look(false), AGAIN);
             SOON.forEach(delay -> timers.startSingleTimer(delay, new Look(true), delay));
-            return Behaviors.receiveMessage(look -> {
-                if (!Cluster.get(system).selfMember().status().equals(MemberStatus.removed())) {
-                    return Behaviors.stopped();
-                }
-                ask(look.isSoon());
-                return Behaviors.same();
-            });
+            timers.startSingleTimer(new Listened(), LISTEN);
+            return Behaviors.receiveMessage(this::onCommand);
         });
+    }
+
+    private Behavior<Command> onCommand(Command command) {
+        if (!Cluster.get(system).selfMember().status().equals(MemberStatus.removed())) {
+            return Behaviors.stopped();
+        }
+        switch (command) {
+            case Look look -> ask(look.isSoon());
+            case Called called -> {
+                if (callers.add(called.by().who().hostPort())) {
+                    ask(false);
+                }
+            }
+            case Listened listened -> {
+                isListening = false;
+                ask(false);
+            }
+        }
+        return Behaviors.same();
     }
 
     /** @param anew whether to ask the same nodes again, which Pekko does after {@code seed-node-timeout} only */
     private void ask(boolean anew) {
-        String self = Membership.hostPort(Cluster.get(system).selfMember().address());
-        List<String> found =
-                told.stream().flatMap(seed -> SeedNames.addresses(seed, self)).toList();
+        Address own = Cluster.get(system).selfMember().address();
+        String self = Membership.hostPort(own);
+        List<String> found = Stream.concat(
+                        told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
+                .toList();
         int waits = (int) ((System.nanoTime() - sinceNanos) / patience.toNanos());
         List<Address> order = seeds.order(self, found, waits).stream()
                 .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
                 .toList();
+        if (isListening && order.equals(List.of(own))) {
+            return;
+        }
         // Whoever is to begin a cluster if nobody answers would have to wait for that from the start.
-        boolean begins =
-                order.getFirst().equals(Cluster.get(system).selfMember().address());
+        boolean begins = order.getFirst().equals(own);
         if (!order.equals(asked) || (anew && !begins)) {
             asked = order;
             Cluster.get(system).manager().tell(new JoinSeedNodes(order));

@@ -1,7 +1,7 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.settings.ClusterSettings;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +49,10 @@ public final class Membership {
         return NodeId.hostPort(address.toString());
     }
 
-    /**
-     * Joins the cluster of the seeds, and from now on keeps its members with them.
-     *
-     * @param patience how long the others are given to come back where none answers
-     */
-    public void join(List<String> told, Seeds seeds, Directory directory, Duration patience) {
-        List<String> known = Joining.start(system, told, seeds, patience).stream()
+    /** Joins the cluster of the seeds, and from now on keeps its members with them. */
+    public void join(ClusterSettings settings, Seeds seeds, Directory directory) {
+        boolean mayBeMissed = settings.port() != 0 && directory.view().own().incarnation() == 1;
+        List<String> known = Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed).stream()
                 .map(Address::toString)
                 .toList();
         system.systemActorOf(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.topgun.node.cluster.Islands.Sighting;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
 class IslandsTest {
@@ -133,6 +135,26 @@ class IslandsTest {
         join(wiped, wiped, Set.of());
         awaitEnd(wiped);
         assertEquals(Set.of(address(first), address(second)), greater);
+    }
+
+    /** It comes at once, while they still take the one that was at its address for a member. */
+    @Test
+    void shouldCallANodeThatHasLostItsDiskBeforeItBeginsACluster(@TempDir Path disk) {
+        ActorSystem<Object> first = start(2);
+        ActorSystem<Object> lost = system(1, 0, "pekko.coordinated-shutdown.run-by-actor-system-terminate = off");
+        systems.add(lost);
+        Directory directory = join(first, first, Set.of());
+        join(start(3), first, Set.of());
+        join(lost, first, Set.of());
+        await().atMost(PATIENCE).until(() -> directory.view().nodes().size() == 3);
+        int port = Cluster.get(lost).selfMember().address().getPort().orElseThrow();
+        lost.terminate();
+        awaitEnd(lost);
+        ActorSystem<Object> wiped = start(1, port);
+        Joining.start(wiped, List.of(), new Seeds(disk.resolve("members")), Duration.ZERO, true);
+        await().atMost(PATIENCE)
+                .until(() -> Cluster.get(wiped).selfMember().status().equals(MemberStatus.up()));
+        assertEquals(3, Cluster.get(wiped).state().members().size());
     }
 
     /** Remoting has each of them in quarantine at the other, as behind a cut of which both sides went on. */
