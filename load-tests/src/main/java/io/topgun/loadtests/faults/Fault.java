@@ -33,6 +33,8 @@ public enum Fault {
     KILL_ALL(2),
     /** Killed, and started on an empty disk. */
     WIPE(2),
+    /** Killed, and started on its disk as that was some seconds before, as from the snapshot of a volume. */
+    REVERTED(2),
     /** All are stopped and started, one after another. */
     ROLLING(2),
     /** Nothing gets from one half of the nodes to the other. */
@@ -47,6 +49,8 @@ public enum Fault {
     ONE_WAY(3),
     /** Of what one sends to the others, and they to it, three packets in ten are lost. */
     LOSSY(3),
+    /** The connections between one and the others are reset again and again, as by a firewall that forgets them. */
+    RESETS(3),
     /** One is halted again and again, for long enough to be missed and too short to be given up. */
     FLAPPING(3),
     /** It is away while the others take 100,000 changes that it reads afterwards. */
@@ -88,7 +92,7 @@ public enum Fault {
             case CLOCK_AHEAD, CLOCK_BEHIND -> FakeClock.missing();
             case DISK_FULL -> SmallDisk.missing();
             case SYNC_ERROR, DISK_HANGS -> BadSyncs.missing();
-            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, BEHIND -> Network.missing();
+            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, RESETS, BEHIND -> Network.missing();
             default -> Optional.empty();
         };
     }

@@ -20,6 +20,7 @@ final class Making {
     private static final int GIVEN_UP_FROM_MS = 7_000;
 
     private static final int LOST_PERCENT = 30;
+    private static final int RESET_PERCENT = 1;
     private static final int LOSSY_MS = 30_000;
     private static final int FLAPS = 5;
     private static final Duration FLAP = Duration.ofSeconds(5);
@@ -116,6 +117,7 @@ final class Making {
             case KILL_STAGGERED -> killStaggered(node, step);
             case KILL_ALL -> killAll(step);
             case WIPE -> wipe(node, step);
+            case REVERTED -> revert(node, step);
             case TERM -> {
                 terminate(node);
                 start(node, step);
@@ -144,6 +146,11 @@ final class Making {
             }
             case LOSSY -> {
                 network.impair(node, grid.others(node), LOST_PERCENT);
+                hold(LOSSY_MS);
+                network.heal();
+            }
+            case RESETS -> {
+                network.reset(node, grid.others(node), RESET_PERCENT);
                 hold(LOSSY_MS);
                 network.heal();
             }
@@ -214,6 +221,17 @@ final class Making {
     private void wipe(Victim node, Schedule.Step step) throws IOException, InterruptedException {
         node.kill();
         loseDisk(node);
+        start(node, step);
+    }
+
+    /** Nobody tells the node that its disk is an older one. */
+    private void revert(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        node.whileHalted(
+                () -> Tool.run("cp", "-a", node.data().toString(), node.disk().toString()));
+        hold(step.holdMs());
+        node.kill();
+        loseDisk(node);
+        Files.move(node.disk(), node.data());
         start(node, step);
     }
 

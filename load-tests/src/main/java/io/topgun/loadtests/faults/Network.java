@@ -26,19 +26,28 @@ final class Network {
 
     /** From now on all that one node sends to the other is lost: every connection is used in one direction, and by its opener. */
     void cut(Victim from, Victim to) throws InterruptedException {
-        drop(from, to, "");
+        filter(from, to, "drop");
     }
 
     /** From now on so many per cent of the packets are lost that a node sends to each of the others, and they to it. */
     void impair(Victim node, List<Victim> others, int percent) throws InterruptedException {
-        String some = "numgen random mod 100 < " + percent;
+        filterSome(node, others, percent, "drop");
+    }
+
+    /** From now on so many per cent of these packets end their connection; only their sender is told. */
+    void reset(Victim node, List<Victim> others, int percent) throws InterruptedException {
+        filterSome(node, others, percent, "reject with tcp reset");
+    }
+
+    private void filterSome(Victim node, List<Victim> others, int percent, String verdict) throws InterruptedException {
+        String rule = "numgen random mod 100 < " + percent + " " + verdict;
         for (Victim other : others) {
-            drop(node, other, some);
-            drop(other, node, some);
+            filter(node, other, rule);
+            filter(other, node, rule);
         }
     }
 
-    private void drop(Victim from, Victim to, String condition) throws InterruptedException {
+    private void filter(Victim from, Victim to, String rule) throws InterruptedException {
         if (!isCut) {
             isCut = true;
             Tool.run("nft", "add", "table", "ip", TABLE);
@@ -47,8 +56,8 @@ final class Network {
         }
         Tool.run(
                 "nft",
-                "add rule ip %s in ip saddr %s ip daddr %s tcp dport %d %s drop"
-                        .formatted(TABLE, from.host(), to.host(), to.clusterPort(), condition));
+                "add rule ip %s in ip saddr %s ip daddr %s tcp dport %d %s"
+                        .formatted(TABLE, from.host(), to.host(), to.clusterPort(), rule));
     }
 
     /** Cuts every link between the nodes of two sides. */

@@ -114,7 +114,7 @@ final class Trial implements AutoCloseable {
             found.add("placement: " + sampler.seen());
         }
         if (step.fault() != Fault.KILL_ALL) { // those who start at once may begin apart, and give way
-            found.addAll(tooManyEnded(downings));
+            found.addAll(tooManyEnded(step, downings));
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - healedNanos);
         history().goOn();
@@ -143,13 +143,17 @@ final class Trial implements AutoCloseable {
                 figures);
     }
 
-    /** No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before. */
-    private List<String> tooManyEnded(Map<Victim, Integer> downings) {
+    /**
+     * No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before. One that ends behind the
+     * loss of its disk has been a cluster of its own, with empty maps and locks of its own.
+     */
+    private List<String> tooManyEnded(Schedule.Step step, Map<Victim, Integer> downings) {
         grid.nodes().forEach(node -> downings.putIfAbsent(node, 0));
         List<Victim> ended = downings.keySet().stream()
                 .filter(node -> node.downings() > downings.getOrDefault(node, 0))
                 .toList();
-        return 2 * ended.size() > downings.size() ? List.of("ended: " + ended + " of " + downings.size()) : List.of();
+        int endedMax = step.fault() == Fault.WIPE && step.churn() == Schedule.Churn.NONE ? 0 : downings.size() / 2;
+        return ended.size() > endedMax ? List.of("ended: " + ended + " of " + downings.size()) : List.of();
     }
 
     /** A node that joins or leaves takes one replica of a partition for a while, and one that fails another. */

@@ -212,12 +212,21 @@ final class Victim implements AutoCloseable {
         FakeClock.forget(last.pid());
     }
 
+    /** What is done while a node is halted. */
+    interface Meanwhile {
+        void run() throws InterruptedException;
+    }
+
     /** Halts it for a while, as a machine does that is suspended. */
     void halt(Duration time) throws InterruptedException {
+        whileHalted(() -> Thread.sleep(time));
+    }
+
+    void whileHalted(Meanwhile meanwhile) throws InterruptedException {
         String halted = Long.toString(pid());
         Tool.run("kill", "-STOP", halted);
         try {
-            Thread.sleep(time);
+            meanwhile.run();
         } finally {
             Tool.run("kill", "-CONT", halted);
         }
