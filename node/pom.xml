@@ -122,13 +122,14 @@
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- Those that take long wait most of the time, for siblings, timers and disks. -->
+        <!-- Those that take long wait most of the time, for siblings, timers and disks; by their names they come before those that compute. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The laws of placement take three times as long without the optimizing compiler. -->
           <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
-          <forkCount>3</forkCount>
+          <forkCount>4</forkCount>
+          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
       <plugin>
@@ -137,6 +138,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
+          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>

@@ -18,7 +18,7 @@ public final class Certificates {
 
     /** Makes an authority and a certificate of it, and writes them and the key as a Kubernetes secret for TLS has them. */
     public static void write(Path dir) throws IOException, GeneralSecurityException {
-        Path store = dir.resolve("keys.p12");
+        Path store = dir.resolve("keys.jks");
         make(store, "ca", "-ext", "bc:c");
         make(store, "node", "-signer", "ca");
         KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
@@ -40,6 +40,8 @@ public final class Certificates {
                 new ArrayList<>(List.of(keytool, "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias", name));
         command.addAll(List.of("-keyalg", "RSA", "-keysize", "2048"));
         command.addAll(List.of("-dname", "CN=" + name, "-storepass", PASSWORD, "-keystore", store.toString()));
+        // PKCS 12 takes its time to make a key of a password.
+        command.addAll(List.of("-storetype", "JKS", "-keypass", PASSWORD));
         command.addAll(List.of(options));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

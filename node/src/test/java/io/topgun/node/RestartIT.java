@@ -78,7 +78,7 @@ class RestartIT {
         Path disk = Files.createDirectory(dir.resolve("disk"));
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()) == 0, "may not mount");
         try (NodeProcess node = NodeProcess.start(disk, "")) {
-            try (SteadyWriter writer = new SteadyWriter(node.sync(), "steady")) {
+            try (SteadyWriter writer = new SteadyWriter(node.sync(), "steady", 256, 8)) {
                 await().atMost(PATIENCE).until(() -> writer.acknowledgedCount() > 0);
                 Path ballast = disk.resolve("ballast");
                 fill(ballast);

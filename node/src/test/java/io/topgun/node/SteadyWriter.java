@@ -21,9 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /** A well-behaved client that writes one key after the other and remembers what was acknowledged. */
 final class SteadyWriter implements AutoCloseable {
+    /** Shared by the frames on their way. As fast as it could, it would take the processors from nodes that start, and from the tests beside its own. */
+    private static final long PAUSE_NANOS = 60_000_000;
+
     private final String map;
     private final int batch;
     private final int framesInFlight;
@@ -88,6 +92,7 @@ final class SteadyWriter implements AutoCloseable {
                 ops.add(new Op(i, map, "key-" + i, ValueCell.set(clock.next(), value, Life.FOREVER)));
             }
             var unused = client.send(new Message.Ops(Level.PERSISTED, ops, List.of()));
+            LockSupport.parkNanos(PAUSE_NANOS / framesInFlight);
         }
     }
 

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ClusterFaultsIT {
     private static final String FAULTS = "kill,kill-all,isolated,stop-1,wipe";
-    private static final Duration TIME = Duration.ofMinutes(2);
+    /** Each fault is made though it is over, which takes half as long again; {@link FaultsIT} has the kills at other moments. */
+    private static final Duration TIME = Duration.ofMinutes(1);
+
+    private static final int KILLS = 2;
 
     private final long seed = Long.getLong("topgun.faults.seed", System.nanoTime());
 
@@ -25,13 +28,23 @@ final class ClusterFaultsIT {
     @Timeout(600)
     void shouldLoseAndInventNothingWhenNodesOfAClusterFail(@TempDir Path directory) throws Exception {
         List<String> args = List.of(
-                "faults", "--nodes", "3", "--minutes", "" + TIME.toMinutes(), "--seed", "" + seed, "--faults", FAULTS);
+                "faults",
+                "--nodes",
+                "3",
+                "--minutes",
+                "" + TIME.toMinutes(),
+                "--seed",
+                "" + seed,
+                "--faults",
+                FAULTS,
+                "--kills",
+                "" + KILLS);
         OptionalInt code = Namespace.run(Main.class, args, System.out);
         boolean isSound = code.isPresent()
                 ? code.getAsInt() == 0
                 : new FaultsRun(
                                 new FaultsRun.Setup(
-                                        3, new Load(8, 0), seed, Fault.parse(FAULTS), 4, Duration.ZERO, false),
+                                        3, new Load(8, 0), seed, Fault.parse(FAULTS), KILLS, Duration.ZERO, false),
                                 System.out)
                         .run(directory, TIME);
         assertEquals(true, isSound, () -> "seed " + seed);
