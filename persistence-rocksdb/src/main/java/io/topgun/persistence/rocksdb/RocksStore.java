@@ -4,7 +4,7 @@ import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -49,13 +49,17 @@ final class RocksStore implements AutoCloseable {
     private volatile boolean closing;
     private boolean closed;
 
-    /** How to open a store: where outcomes are told, whence ids come, and how a batch is written. */
+    /** How to open a store: where outcomes are told, whence ids and the time come, and how a batch is written. */
     record Opening(
-            StoreSettings settings, Executor completions, LongSupplier random, UnaryOperator<Committer.Log> log) {}
+            StoreSettings settings,
+            Executor completions,
+            LongSupplier random,
+            Clock clock,
+            UnaryOperator<Committer.Log> log) {}
 
     /** Opens or creates the store, as its only owner; outcomes of writes are told on the executor. */
     static RocksStore open(StoreSettings settings, Executor completions, LongSupplier random) {
-        return open(new Opening(settings, completions, random, UnaryOperator.identity()));
+        return open(new Opening(settings, completions, random, Clock.systemUTC(), UnaryOperator.identity()));
     }
 
     static RocksStore open(Opening opening) {
@@ -80,7 +84,8 @@ final class RocksStore implements AutoCloseable {
         Database database = Database.open(opening.settings(), dir);
         try {
             byte[] stored = database.db().get(database.family(Column.META), Keys.STORE);
-            StoreIdentity next = StoreIdentity.next(stored, opening.random(), Instant.now());
+            StoreIdentity next =
+                    StoreIdentity.next(stored, opening.random(), opening.clock().instant());
             Path mark = opening.settings().dir().resolve(RESTORED);
             StoreIdentity identity = Files.exists(mark) ? StoreIdentity.first(opening.random()) : next;
             try (WriteOptions synced = new WriteOptions().setSync(true)) {

@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Who a store is, and which of its lives this is.
  *
  * @param storeId random, made with the database
- * @param incarnation 1 at the first open; raised and synced at each later one, to the seconds since 1970 if these are more. By a count
- *     alone a disk that is put back to an earlier state would give out the same ones again
+ * @param incarnation 1 at the first open; raised and synced at each later one, to the seconds since 1970, or by a random step where
+ *     these are no more. By a count a disk that is put back to an earlier state would give out the same ones again
  */
 record StoreIdentity(long storeId, long incarnation) {
     /** Raise it when an older version could not read what this one writes. */
     static final byte FORMAT = 1;
 
+    private static final int STEP_MAX = 1 << 16;
     private static final int BYTES = 1 + 2 * Long.BYTES;
 
     static StoreIdentity first(LongSupplier random) {
@@ -33,7 +34,10 @@ record StoreIdentity(long storeId, long incarnation) {
         if (stored.length != BYTES)
             throw new RocksStoreException(Reason.CORRUPT, "the store's identity has " + stored.length + " bytes");
         ByteBuffer in = ByteBuffer.wrap(stored);
-        return new StoreIdentity(in.getLong(1), Math.max(in.getLong(1 + Long.BYTES) + 1, now.getEpochSecond()));
+        long last = in.getLong(1 + Long.BYTES);
+        long seconds = now.getEpochSecond();
+        return new StoreIdentity(
+                in.getLong(1), seconds > last ? seconds : last + 1 + Math.floorMod(random.getAsLong(), STEP_MAX));
     }
 
     byte[] encoded() {

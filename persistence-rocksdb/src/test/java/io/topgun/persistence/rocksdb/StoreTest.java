@@ -105,6 +105,15 @@ class StoreTest {
     }
 
     @Test
+    void shouldGiveTwoCopiesOfADiskOtherIncarnationsThoughTheClockIsBehind() {
+        byte[] stored = new StoreIdentity(7, 1_000).encoded();
+        long one = StoreIdentity.next(stored, () -> -5, Instant.EPOCH).incarnation();
+        long other = StoreIdentity.next(stored, () -> 0, Instant.EPOCH).incarnation();
+        assertNotEquals(one, other);
+        assertTrue(Math.min(one, other) > 1_000);
+    }
+
+    @Test
     void shouldBeAnotherStoreWhenItIsSaidToBeAnOlderCopy() throws IOException {
         StoreIdentity first;
         try (TestStore store = new TestStore(dir)) {

@@ -28,7 +28,8 @@ final class TestStore implements AutoCloseable {
     }
 
     TestStore(StoreSettings settings, UnaryOperator<Committer.Log> log) {
-        store = RocksStore.open(new RocksStore.Opening(settings, Runnable::run, new SecureRandom()::nextLong, log));
+        store = RocksStore.open(
+                new RocksStore.Opening(settings, Runnable::run, new SecureRandom()::nextLong, Clock.systemUTC(), log));
         ObjectCodec objects = new ObjectCodec((ExtendedActorSystem) SERIALIZERS);
         events = new EventLog(store, new EventCodec(objects, Clock.systemUTC()));
         snapshots = new SnapshotTable(store, new SnapshotCodec(objects));
