@@ -153,7 +153,8 @@ final class Grid implements AutoCloseable {
         }
     }
 
-    private boolean haveVoters(int wanted) throws InterruptedException {
+    /** Whether some node knows of so many that decide about locks. */
+    boolean haveVoters(int wanted) throws InterruptedException {
         for (Victim node : nodes) {
             Matcher voters = VOTERS.matcher(get(node, "/metrics").orElse(""));
             if (voters.find() && Integer.parseInt(voters.group(1)) >= wanted) {

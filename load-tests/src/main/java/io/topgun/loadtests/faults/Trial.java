@@ -75,7 +75,12 @@ final class Trial implements AutoCloseable {
             node.start(node.data(), FIRST_SNAPSHOT_AFTER);
         }
         grid.awaitWhole();
+        // A client of the trial before may have asked while the first node was alone, which is the only voter then.
+        boolean isAskedForLocks = grid.haveVoters(1);
         clients.open(grid.addresses());
+        if (isAskedForLocks) {
+            grid.awaitVoters();
+        }
         Thread.sleep(warmUp.toMillis()); // a time to be compiled in, not a wait for anything
     }
 
