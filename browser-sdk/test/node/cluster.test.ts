@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { type ClientOptions, type ServerResult, TopGunClient } from '../../src/index.ts';
+import { freePort } from '../support/free-port.ts';
 import { NodeProcess } from '../support/node-process.ts';
 import { until } from '../support/until.ts';
 
@@ -11,9 +12,11 @@ const clients: TopGunClient[] = [];
 let mapNumber = 0;
 
 beforeAll(async () => {
-  const first = await NodeProcess.start();
-  nodes = [first];
-  nodes = [first, ...(await Promise.all([1, 2].map(() => NodeProcess.start('', first))))];
+  const ports = [await freePort(), await freePort(), await freePort()];
+  const seeds = ports.map((port) => `127.0.0.1:${port}`).join();
+  nodes = await Promise.all(
+    ports.map((port) => NodeProcess.start('', ['--cluster-port', String(port), '--join', seeds])),
+  );
 });
 
 afterAll(async () => {

@@ -19,33 +19,24 @@ const ENDS = ['exit', 'SIGINT', 'SIGTERM', 'disconnect'] as const;
 /** A real node as `./topgun start` runs it, with a port and data of its own. */
 export class NodeProcess {
   readonly port: number;
-  /** What it uses with the other nodes of its cluster. */
-  readonly clusterPort: number;
   readonly #dataDir: string;
   readonly #config: string;
-  readonly #join: string | undefined;
+  /** The flags by which it is one of a cluster. */
+  readonly #cluster: readonly string[];
   #child: ChildProcess | undefined;
 
-  private constructor(
-    port: number,
-    clusterPort: number,
-    dataDir: string,
-    config: string,
-    join: string | undefined,
-  ) {
+  private constructor(port: number, dataDir: string, config: string, cluster: readonly string[]) {
     this.port = port;
-    this.clusterPort = clusterPort;
     this.#config = config;
-    this.#join = join;
+    this.#cluster = cluster;
     this.#dataDir = dataDir;
     for (const event of ENDS) process.once(event, this.#onEnd);
   }
 
-  /** `config` is what its configuration file says beyond the defaults; `first` a node whose cluster it joins. */
-  static async start(config = '', first?: NodeProcess): Promise<NodeProcess> {
+  /** `config` is what its configuration file says beyond the defaults, `cluster` more flags. */
+  static async start(config = '', cluster: readonly string[] = []): Promise<NodeProcess> {
     const dir = await mkdtemp(join(tmpdir(), 'topgun-node-'));
-    const address = first === undefined ? undefined : `127.0.0.1:${first.clusterPort}`;
-    const node = new NodeProcess(await freePort(), await freePort(), dir, config, address);
+    const node = new NodeProcess(await freePort(), dir, config, cluster);
     try {
       await node.start();
     } catch (error) {
@@ -61,9 +52,7 @@ export class NodeProcess {
 
   /** Resolves once the node is ready; a second time on the data that it left. */
   async start(): Promise<void> {
-    const args = ['start', '--port', String(this.port), '--data', this.#dataDir];
-    args.push('--cluster-port', String(this.clusterPort));
-    if (this.#join !== undefined) args.push('--join', this.#join);
+    const args = ['start', '--port', String(this.port), '--data', this.#dataDir, ...this.#cluster];
     if (this.#config !== '') {
       const file = join(this.#dataDir, 'test.conf');
       await writeFile(file, this.#config);

@@ -187,7 +187,8 @@ final class Node {
                 .thenCompose(address -> StoredPartitions.find(system)
                         .thenCompose(stored -> {
                             directory.tell(settings.url(address.getPort()), stored);
-                            startReplicas(settings, peers, hub, locks);
+                            startReplicas(settings, peers, hub);
+                            join(settings.cluster(), locks, stored.isEmpty());
                             return readiness.whenSettled().thenCompose(settled -> {
                                 refuseTwin();
                                 startLocks(locks);
@@ -280,7 +281,7 @@ final class Node {
         });
     }
 
-    private void startReplicas(NodeSettings settings, Peers peers, ActorRef<Hub.Command> hub, Locks locks) {
+    private void startReplicas(NodeSettings settings, Peers peers, ActorRef<Hub.Command> hub) {
         ReplicaPorts ports = new ReplicaPorts(
                 clock,
                 SipHash.random(),
@@ -297,12 +298,12 @@ final class Node {
                 SlotKeeper.create(settings.cluster(), replicaSettings, ports, directory, vacancies),
                 "slot-keeper",
                 Props.empty());
-        membership.join(settings.cluster(), seeds, directory);
+    }
+
+    private void join(ClusterSettings settings, Locks locks, boolean isEmpty) {
+        membership.join(settings, seeds, directory, isEmpty);
         CoordinatedShutdown.get(system)
-                .addTask(
-                        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-                        "leave",
-                        () -> leave(settings.cluster(), locks));
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leave", () -> leave(settings, locks));
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::left);
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -24,9 +25,9 @@ import org.apache.pekko.cluster.typed.JoinSeedNodes;
  */
 final class Joining {
     private static final Duration AGAIN = Duration.ofSeconds(10);
-    /** Of several nodes that start at once the first begins the cluster some moments after the others have asked it. */
+    /** Of several nodes that start at once the first begins the cluster some moments after the others have asked it, or has listened. */
     private static final List<Duration> SOON =
-            Stream.of(1, 2, 3, 4).map(Duration::ofSeconds).toList();
+            IntStream.rangeClosed(1, 8).mapToObj(Duration::ofSeconds).toList();
 
     /** Of several that begin because nobody answers, each must have been found by the next. */
     private static final Duration PATIENCE_MIN = AGAIN.multipliedBy(3);

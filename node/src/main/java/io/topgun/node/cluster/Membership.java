@@ -49,9 +49,13 @@ public final class Membership {
         return NodeId.hostPort(address.toString());
     }
 
-    /** Joins the cluster of the seeds, and from now on keeps its members with them. */
-    public void join(ClusterSettings settings, Seeds seeds, Directory directory) {
-        boolean mayBeMissed = settings.port() != 0 && directory.view().own().incarnation() == 1;
+    /**
+     * Joins the cluster of the seeds, and from now on keeps its members with them.
+     *
+     * @param isEmpty whether the disk has nothing of any partition
+     */
+    public void join(ClusterSettings settings, Seeds seeds, Directory directory, boolean isEmpty) {
+        boolean mayBeMissed = isEmpty && settings.port() != 0;
         List<String> known = Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed).stream()
                 .map(Address::toString)
                 .toList();

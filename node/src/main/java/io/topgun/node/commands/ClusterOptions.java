@@ -53,7 +53,7 @@ record ClusterOptions(int nodes, Path data, int port, int clusterPort, List<Stri
         return data.resolve(Integer.toString(node));
     }
 
-    /** The arguments of a node: the first may begin the cluster, the others join whoever is there. */
+    /** The arguments of a node: all have the same seeds, so the first begins the cluster unless another one is in it. */
     List<String> startArguments(int node) {
         List<String> arguments = new ArrayList<>(List.of(
                 "start",
@@ -66,13 +66,10 @@ record ClusterOptions(int nodes, Path data, int port, int clusterPort, List<Stri
                 "--data",
                 directory(node).toString()));
         arguments.addAll(passed);
-        if (node > 1) {
-            List<String> others = IntStream.rangeClosed(1, nodes)
-                    .filter(other -> other != node)
-                    .mapToObj(other -> host(other) + ":" + clusterPort)
-                    .toList();
-            arguments.addAll(List.of("--join", String.join(",", others)));
-        }
+        List<String> seeds = IntStream.rangeClosed(1, nodes)
+                .mapToObj(seed -> host(seed) + ":" + clusterPort)
+                .toList();
+        arguments.addAll(List.of("--join", String.join(",", seeds)));
         return arguments;
     }
 }

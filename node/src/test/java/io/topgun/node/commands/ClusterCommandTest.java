@@ -38,11 +38,12 @@ class ClusterCommandTest {
                         "--data",
                         "d/1",
                         "--config",
-                        "c"),
+                        "c",
+                        "--join",
+                        "127.0.0.1:7270,127.0.0.2:7270,127.0.0.3:7270"),
                 options.startArguments(1));
-        List<String> second = options.startArguments(2);
         assertEquals(
-                List.of("--join", "127.0.0.1:7270,127.0.0.3:7270"), second.subList(second.size() - 2, second.size()));
+                options.startArguments(1).getLast(), options.startArguments(2).getLast());
         assertEquals("http://127.0.0.2:8080", options.url(2));
     }
 
