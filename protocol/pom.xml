@@ -38,11 +38,12 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Those of locks wait most of the time, for leases and for nodes that do not answer. -->
+        <!-- Those of locks wait most of the time, for leases and for nodes that do not answer; by their names they come first. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
+          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>

@@ -50,7 +50,7 @@ describe('a token', () => {
     let asked = 0;
     const client = await live(connect({ token: () => `good ${++asked}` }));
     peer.drop();
-    await until('it is gone', () => client.connection.state !== 'live');
+    await until('it is back', () => tokens().length === 2); // it may be gone for a millisecond only
     await live(client);
     expect(tokens()).toEqual(['good 1', 'good 2']);
   });

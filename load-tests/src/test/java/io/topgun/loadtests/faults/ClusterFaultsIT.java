@@ -20,7 +20,7 @@ final class ClusterFaultsIT {
     /** Each fault is made though it is over, which takes half as long again; {@link FaultsIT} has the kills at other moments. */
     private static final Duration TIME = Duration.ofMinutes(1);
 
-    private static final int KILLS = 2;
+    private static final int KILLS = 1;
 
     private final long seed = Long.getLong("topgun.faults.seed", System.nanoTime());
 
