@@ -226,12 +226,12 @@ final class Making {
 
     /** Nobody tells the node that its disk is an older one. */
     private void revert(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        node.whileHalted(
-                () -> Tool.run("cp", "-a", node.data().toString(), node.disk().toString()));
+        Path snapshot = node.data().resolveSibling("snapshot");
+        node.whileHalted(() -> Tool.run("cp", "-a", node.data().toString(), snapshot.toString()));
         hold(step.holdMs());
         node.kill();
         loseDisk(node);
-        Files.move(node.disk(), node.data());
+        Files.move(snapshot, node.data());
         start(node, step);
     }
 
