@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -61,9 +62,30 @@ final class Database implements AutoCloseable {
         for (Column column : Column.values()) families.put(column, handles.get(families.size()));
     }
 
-    static Database open(StoreSettings settings, Path dir) throws RocksDBException, IOException {
+    /** Opens or creates it, unless it lacks something of what was synced up to a sequence number. */
+    static Database open(StoreSettings settings, Path dir, long syncedTo) throws RocksDBException, IOException {
         refuseUnknownFamilies(dir);
-        return new Database(settings, dir);
+        // Before it is opened: afterwards a log that is brought back would count as done with.
+        if (syncedTo > 0 && !hasLog(dir)) throw lost(dir, "is missing");
+        Database database = new Database(settings, dir);
+        if (database.db.getLatestSequenceNumber() < syncedTo) {
+            database.close();
+            throw lost(dir, "was damaged or cut short");
+        }
+        return database;
+    }
+
+    private static boolean hasLog(Path dir) throws IOException {
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(dir, "*.log")) {
+            return logs.iterator().hasNext();
+        }
+    }
+
+    private static RocksStoreException lost(Path dir, String how) {
+        return new RocksStoreException(
+                Reason.CORRUPT,
+                "the store lacks writes that were synced, as its log (%s/*.log) %s. To go on without them: touch %s"
+                        .formatted(dir, how, dir.resolveSibling(RocksStore.RESTORED)));
     }
 
     private static void refuseUnknownFamilies(Path dir) throws RocksDBException {
@@ -85,7 +107,8 @@ final class Database implements AutoCloseable {
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 // A crash may tear the tail of the log in any way, holes included, but what was
-                // acknowledged lies before the last sync. So: everything up to the first bad record.
+                // acknowledged lies before the last sync. So: everything up to the first bad record,
+                // and open() looks whether that is all.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setMaxTotalWalSize(settings.walBytesMax())
                 // What a start reads of the log may never have been synced, and nobody syncs it any more: it goes into

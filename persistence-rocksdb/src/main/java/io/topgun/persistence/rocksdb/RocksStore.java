@@ -35,8 +35,13 @@ final class RocksStore implements AutoCloseable {
      */
     static final String RESTORED = "restored";
 
+    /** The file of the {@link HighWaterMark}. */
+    static final String SYNCED = "synced";
+
     private final Path dir;
     private final StoreLock lock;
+    private final HighWaterMark synced;
+    private final boolean isSyncing;
     private final Database database;
     private final StoreIdentity identity;
     private final CommitQueue queue;
@@ -74,40 +79,63 @@ final class RocksStore implements AutoCloseable {
                 throw e;
             }
         } catch (RocksDBException | IOException e) {
-            throw new RocksStoreException(Reason.IO, "cannot open the store in " + dir, e);
+            throw new RocksStoreException(
+                    isCorruption(e) ? Reason.CORRUPT : Reason.IO, "cannot open the store in " + dir, e);
         }
+    }
+
+    private static boolean isCorruption(Exception e) {
+        return e instanceof RocksDBException failure
+                && failure.getStatus() != null
+                && failure.getStatus().getCode() == Status.Code.Corruption;
     }
 
     private static RocksStore openLocked(Opening opening, StoreLock lock) throws RocksDBException, IOException {
         NativeLibrary.load(opening.settings().dir().resolve("native"));
+        HighWaterMark synced = new HighWaterMark(opening.settings().dir().resolve(SYNCED));
+        try {
+            return openDatabase(opening, lock, synced);
+        } catch (RocksDBException | RocksStoreException | IOException e) {
+            synced.close();
+            throw e;
+        }
+    }
+
+    private static RocksStore openDatabase(Opening opening, StoreLock lock, HighWaterMark synced)
+            throws RocksDBException, IOException {
+        Path restored = opening.settings().dir().resolve(RESTORED);
+        boolean isRestored = Files.exists(restored);
         Path dir = Files.createDirectories(opening.settings().dir().resolve("db"));
-        Database database = Database.open(opening.settings(), dir);
+        Database database = Database.open(opening.settings(), dir, isRestored ? 0 : synced.read());
         try {
             byte[] stored = database.db().get(database.family(Column.META), Keys.STORE);
             StoreIdentity next =
                     StoreIdentity.next(stored, opening.random(), opening.clock().instant());
-            Path mark = opening.settings().dir().resolve(RESTORED);
-            StoreIdentity identity = Files.exists(mark) ? StoreIdentity.first(opening.random()) : next;
-            try (WriteOptions synced = new WriteOptions().setSync(true)) {
-                database.db().put(database.family(Column.META), synced, Keys.STORE, identity.encoded());
+            StoreIdentity identity = isRestored ? StoreIdentity.first(opening.random()) : next;
+            try (WriteOptions sync = new WriteOptions().setSync(true)) {
+                database.db().put(database.family(Column.META), sync, Keys.STORE, identity.encoded());
             }
-            Files.deleteIfExists(mark);
-            return new RocksStore(opening, lock, database, identity);
-        } catch (RocksDBException | RocksStoreException e) {
+            synced.reset(database.db().getLatestSequenceNumber());
+            Files.deleteIfExists(restored);
+            return new RocksStore(opening, lock, synced, database, identity);
+        } catch (RocksDBException | RocksStoreException | IOException e) {
             database.close();
             throw e;
         }
     }
 
-    private RocksStore(Opening opening, StoreLock lock, Database database, StoreIdentity identity) {
+    private RocksStore(
+            Opening opening, StoreLock lock, HighWaterMark synced, Database database, StoreIdentity identity) {
         this.dir = opening.settings().dir();
         this.lock = lock;
+        this.synced = synced;
+        this.isSyncing = opening.settings().sync();
         this.database = database;
         this.identity = identity;
         queue = new CommitQueue(opening.settings());
         reader = new Reader(database, () -> closing);
         batch = new Batch(database.families(), reader);
-        writeOptions = new WriteOptions().setSync(opening.settings().sync());
+        writeOptions = new WriteOptions().setSync(isSyncing);
         Committer.Log log = opening.log().apply(this::write);
         committer = new Committer(queue, batch, log, opening.completions());
         committerThread = Thread.ofPlatform().name("rocksdb-committer").daemon().start(committer);
@@ -115,6 +143,7 @@ final class RocksStore implements AutoCloseable {
 
     private void write(WriteBatch rows) throws RocksDBException {
         database.db().write(writeOptions, rows);
+        if (isSyncing) synced.raise(database.db().getLatestSequenceNumber());
         noteBackgroundError();
     }
 
@@ -140,7 +169,7 @@ final class RocksStore implements AutoCloseable {
         } catch (RocksDBException e) {
             RocksStoreException failed = new RocksStoreException(Reason.IO, "a read failed", e);
             // What is damaged stays so, and somebody has to know: who has a copy elsewhere goes on there.
-            if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) committer.fail(failed);
+            if (isCorruption(e)) committer.fail(failed);
             throw failed;
         } finally {
             open.readLock().unlock();
@@ -222,6 +251,7 @@ final class RocksStore implements AutoCloseable {
         try {
             database.close();
             writeOptions.close();
+            synced.close();
             lock.close();
         } catch (RocksDBException | IOException e) {
             throw new RocksStoreException(Reason.IO, "the database did not close", e);

@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -72,6 +73,14 @@ final class TestStore implements AutoCloseable {
     CompletableFuture<Void> save(String id, long sequenceNr, Object snapshot) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         snapshots.save(new SnapshotMetadata(id, sequenceNr, 1), snapshot, outcome(future));
+        return future;
+    }
+
+    CompletableFuture<Void> deleteSnapshots(String id) {
+        CompletableFuture<Void> future = new CompletableFuture<>();
+        snapshots.delete(
+                new DeleteSnapshots.Target(id, SnapshotSelectionCriteria.latest(), Optional.empty(), true),
+                outcome(future));
         return future;
     }
 

@@ -39,26 +39,11 @@ class TornLogTest {
         try (TestStore store = new TestStore(running)) {
             for (int n = 1; n <= CONFIRMED + 2; n++) {
                 await(store.append("p", n, "e" + n));
-                lengths.add(Files.size(onlyLog(running)));
+                lengths.add(Files.size(StoreFiles.log(running)));
             }
-            copy(running, crashed);
+            StoreFiles.copyDatabase(running, crashed);
         }
-        log = crashed.relativize(onlyLog(crashed));
-    }
-
-    private static Path onlyLog(Path store) throws IOException {
-        try (var files = Files.list(store.resolve("db"))) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .findFirst()
-                    .orElseThrow();
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        Files.createDirectories(to.resolve("db"));
-        try (var files = Files.list(from.resolve("db"))) {
-            for (Path file : files.toList()) Files.copy(file, to.resolve("db").resolve(file.getFileName()));
-        }
+        log = crashed.relativize(StoreFiles.log(crashed));
     }
 
     private static List<String> texts(int last) {
@@ -68,7 +53,7 @@ class TornLogTest {
     /** Opens a copy with the log changed, finds so many events, goes on, and finds those too. */
     private void assertRecovers(String name, int events, LogChange change) throws IOException {
         Path copy = dir.resolve(name);
-        copy(crashed, copy);
+        StoreFiles.copyDatabase(crashed, copy);
         try (FileChannel channel = FileChannel.open(copy.resolve(log), StandardOpenOption.WRITE)) {
             change.apply(channel);
         }
@@ -77,7 +62,7 @@ class TornLogTest {
             assertEquals(events, store.events().highestSequenceNr("p"), name);
             await(store.append("p", events + 1, "e" + (events + 1)));
             assertTrue(store.store().health().isWritable());
-            copy(copy, dir.resolve(name + "-again"));
+            StoreFiles.copyDatabase(copy, dir.resolve(name + "-again"));
         }
         try (TestStore again = new TestStore(dir.resolve(name + "-again"))) {
             assertEquals(texts(events + 1), again.texts("p"), name);
@@ -105,10 +90,10 @@ class TornLogTest {
     void shouldFindAllThatWasConfirmedBehindARestartWhenTheTailBeforeItIsLostAfterAll() throws IOException {
         Path restarted = dir.resolve("restarted");
         Path cut = dir.resolve("cut");
-        copy(crashed, restarted);
+        StoreFiles.copyDatabase(crashed, restarted);
         try (TestStore store = new TestStore(restarted)) {
             await(store.append("p", CONFIRMED + 3, "e" + (CONFIRMED + 3)));
-            copy(restarted, cut);
+            StoreFiles.copyDatabase(restarted, cut);
         }
         if (Files.exists(cut.resolve(log))) {
             try (FileChannel channel = FileChannel.open(cut.resolve(log), StandardOpenOption.WRITE)) {
