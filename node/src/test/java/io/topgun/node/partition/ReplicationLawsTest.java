@@ -101,8 +101,8 @@ class ReplicationLawsTest {
             switch (fate) {
                 case Fate.Write write -> write(machine(write.machine()), write.ops());
                 case Fate.Deliver deliver -> replicas.deliver(deliver.which());
-                case Fate.Lose lose -> replicas.lose(lose.which());
-                case Fate.Duplicate duplicate -> replicas.duplicate(duplicate.which());
+                case Fate.Lose lose -> replicas.network.lose(lose.which());
+                case Fate.Duplicate duplicate -> replicas.network.duplicate(duplicate.which());
                 case Fate.Pass pass -> replicas.pass(pass.ms());
                 case Fate.Cut cut -> replicas.cut(cut.a(), cut.b());
                 case Fate.Heal heal -> replicas.heal();

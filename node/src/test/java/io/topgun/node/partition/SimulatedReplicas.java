@@ -9,6 +9,7 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.partition.SimulatedNetwork.Message;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
@@ -16,11 +17,9 @@ import io.topgun.protocol.Op;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
@@ -37,11 +36,10 @@ final class SimulatedReplicas {
             Duration.ofMinutes(15));
 
     final List<Machine> machines = new ArrayList<>();
-    final List<Message> network = new ArrayList<>();
+    final SimulatedNetwork network = new SimulatedNetwork();
     /** What was on disks that are lost. */
     final List<PartitionState> lost = new ArrayList<>();
 
-    private final Set<Set<Integer>> cuts = new HashSet<>();
     private long nowMs = 1_000;
     /** The day is that of the newest write, however long replicas take to bring each other up to date. */
     private long wallMs;
@@ -50,9 +48,6 @@ final class SimulatedReplicas {
     private long stores;
     long shippedBytes;
     long comparedMessages;
-
-    /** Something on its way. */
-    record Message(Machine from, NodeId to, PartitionReplica.Command command) {}
 
     /** What was written through one store, by the number of its change. */
     record Written(long seq, Entry entry) {}
@@ -144,7 +139,7 @@ final class SimulatedReplicas {
         void stop() {
             replicator.ifPresent(Replicator::left);
             replicator = Optional.empty();
-            network.removeIf(message -> message.from() == this);
+            network.messages.removeIf(message -> message.from() == this);
             info = info(ReplicaState.ABSENT);
             viewChanged();
         }
@@ -216,7 +211,7 @@ final class SimulatedReplicas {
                     () -> fault,
                     incarnations,
                     new GivenDirectory(() -> SimulatedReplicas.this.view(this)),
-                    (to, partition, command) -> network.add(new Message(this, to, command)),
+                    (to, partition, command) -> network.send(this, to, command),
                     Level.PERSISTED,
                     new InHand(),
                     new Selections(),
@@ -256,14 +251,14 @@ final class SimulatedReplicas {
                 Replicator.Outcome outcome = one.on(command, state);
                 persist(outcome.events());
                 outcome.then().accept(state);
-                if (one.hasArrived() && network.stream().noneMatch(this::isOwnDrain)) {
-                    network.add(new Message(this, info.id(), new PartitionReplica.Drain()));
+                if (one.hasArrived() && network.messages.stream().noneMatch(this::isOwnDrain)) {
+                    network.send(this, info.id(), new PartitionReplica.Drain());
                 }
             });
         }
 
         private boolean isOwnDrain(Message message) {
-            return message.from() == this && isDrain(message);
+            return message.from() == this && message.isDrain();
         }
 
         /** What a replica makes of what was shipped and these operations, before any of it is in the journal. */
@@ -293,47 +288,31 @@ final class SimulatedReplicas {
     private ClusterView view(Machine looking) {
         List<NodeInfo> nodes = new ArrayList<>();
         for (Machine machine : machines) {
-            if (machine == looking || (machine.own() != ReplicaState.ABSENT && isConnected(looking, machine))) {
+            if (machine == looking || (machine.own() != ReplicaState.ABSENT && network.connects(looking, machine))) {
                 nodes.add(machine.info);
             }
         }
         return new ClusterView(looking.info.id(), nodes);
     }
 
-    private boolean isConnected(Machine a, Machine b) {
-        return !cuts.contains(Set.of(a.index, b.index));
-    }
-
     /** Everybody learns of it some time: a message that is never lost. */
     private void viewChanged() {
         for (Machine machine : machines) {
-            network.removeIf(message -> isNews(message) && message.to().equals(machine.info.id()));
+            network.messages.removeIf(
+                    message -> message.isNews() && message.to().equals(machine.info.id()));
             if (machine.isUp()) {
-                network.add(new Message(machine, machine.info.id(), new Replication.SiblingsChanged(view(machine))));
+                network.send(machine, machine.info.id(), new Replication.SiblingsChanged(view(machine)));
             }
         }
     }
 
-    private static boolean isNews(Message message) {
-        return message.command() instanceof Replication.SiblingsChanged;
-    }
-
-    static boolean isDrain(Message message) {
-        return message.command() instanceof PartitionReplica.Drain;
-    }
-
-    /** Crosses no network: it is never lost. */
-    private static boolean isLocal(Message message) {
-        return isNews(message) || isDrain(message);
-    }
-
     void cut(int a, int b) {
-        cuts.add(Set.of(a, b));
+        network.cut(a, b);
         viewChanged();
     }
 
     void heal() {
-        cuts.clear();
+        network.heal();
         viewChanged();
     }
 
@@ -345,33 +324,14 @@ final class SimulatedReplicas {
         }
     }
 
-    void lose(int which) {
-        if (!network.isEmpty()) {
-            Message message = network.get(which % network.size());
-            if (!isLocal(message)) {
-                network.remove(message);
-            }
-        }
-    }
-
-    void duplicate(int which) {
-        if (!network.isEmpty()) {
-            network.add(network.get(which % network.size()));
-        }
-    }
-
     void deliver(int which) {
-        if (network.isEmpty()) {
-            return;
-        }
-        Message message = network.remove(which % network.size());
-        for (Machine machine : machines) {
-            if (machine.isUp()
-                    && machine.isAt(message.to())
-                    && (isLocal(message) || (message.from().isUp() && isConnected(message.from(), machine)))) {
-                deliver(message, machine);
+        network.take(which).ifPresent(message -> {
+            for (Machine machine : machines) {
+                if (machine.isUp() && machine.isAt(message.to()) && network.carries(message, machine)) {
+                    deliver(message, machine);
+                }
             }
-        }
+        });
     }
 
     private void deliver(Message message, Machine machine) {
@@ -401,17 +361,17 @@ final class SimulatedReplicas {
 
     private void answer(Machine from, NodeId to, Replication told) {
         comparedMessages++;
-        network.add(new Message(from, to, told));
+        network.send(from, to, told);
     }
 
     /** Lets everything arrive, in order, and some time pass, until all are quiet. */
     void settle() {
         for (int round = 0; round < 60; round++) {
-            for (int i = 0; i < 20_000 && !network.isEmpty(); i++) {
+            for (int i = 0; i < 20_000 && !network.isQuiet(); i++) {
                 deliver(0);
             }
-            if (!network.isEmpty()) {
-                throw new AssertionError("never quiet: " + network.subList(0, Math.min(6, network.size())));
+            if (!network.isQuiet()) {
+                throw new AssertionError("never quiet: " + network);
             }
             pass(2_000);
         }

@@ -3,6 +3,7 @@ package io.topgun.node.partition;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.node.partition.SimulatedNetwork.Message;
 import io.topgun.protocol.Op;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +25,7 @@ class TurnTest {
     }
 
     private void deliverAll() {
-        while (!replicas.network.isEmpty()) {
+        while (!replicas.network.isQuiet()) {
             replicas.deliver(0);
         }
     }
@@ -32,8 +33,8 @@ class TurnTest {
     /** Lets arrive what is on its way, of which nobody takes anything yet. */
     private void arrive() {
         int i = 0;
-        while (i < replicas.network.size()) {
-            if (SimulatedReplicas.isDrain(replicas.network.get(i))) {
+        while (i < replicas.network.messages.size()) {
+            if (replicas.network.messages.get(i).isDrain()) {
                 i++;
             } else {
                 replicas.deliver(i);
@@ -95,21 +96,21 @@ class TurnTest {
         LogPosition before = one.state.logs().of(second.storeId).orElseThrow();
         Turn turn = one.decide(op("c"));
         assertEquals(2, turn.events().size());
-        assertTrue(replicas.network.stream().allMatch(SimulatedReplicas::isDrain), () -> "" + replicas.network);
+        assertTrue(replicas.network.messages.stream().allMatch(Message::isDrain), () -> "" + replicas.network);
         assertEquals(before, one.state.logs().of(second.storeId).orElseThrow());
     }
 
     @Test
     void shouldTakeTheAnswerToItsQuestionAlthoughAnEarlierOneComesAgain() {
         write(second, "a");
-        SimulatedReplicas.Message earlier = replicas.network.stream()
+        Message earlier = replicas.network.messages.stream()
                 .filter(message -> message.from() == second && one.isAt(message.to()))
                 .findFirst()
                 .orElseThrow();
         deliverAll();
         write(second, "b");
         arrive();
-        replicas.network.add(earlier);
+        replicas.network.messages.add(earlier);
         arrive();
         one.turn(List.of());
         assertEquals(Set.of("m/a", "m/b"), keys(one));
