@@ -106,12 +106,8 @@ final class LockRoutes {
             case LockAnswer.Released released -> complete(StatusCodes.NO_CONTENT);
             case LockAnswer.Taken taken -> complete(StatusCodes.CONFLICT, "Another owner has it.\n");
             case LockAnswer.Lost lost -> complete(StatusCodes.GONE, "This owner does not have it any more.\n");
-            case LockAnswer.Elsewhere elsewhere -> unknown("no majority of the nodes that decide about locks");
-            case LockAnswer.Unknown unknown -> unknown(unknown.why());
+            case LockAnswer.Undecided undecided ->
+                complete(StatusCodes.SERVICE_UNAVAILABLE, "Ask again: " + undecided.why() + ".\n");
         };
-    }
-
-    private static Route unknown(String why) {
-        return complete(StatusCodes.SERVICE_UNAVAILABLE, "Ask again: " + why + ".\n");
     }
 }

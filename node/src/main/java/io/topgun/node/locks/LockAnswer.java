@@ -19,13 +19,23 @@ public sealed interface LockAnswer extends ClusterMessage {
 
     record Released() implements LockAnswer {}
 
+    /** Nothing is known to have become of it, so it may be asked again. */
+    sealed interface Undecided extends LockAnswer {
+        String why();
+    }
+
     /**
      * The node that was asked does not decide.
      *
      * @param leader the store of the node that does; 0 if it is not known
      */
-    record Elsewhere(long leader) implements LockAnswer {}
+    record Elsewhere(long leader) implements Undecided {
+        @Override
+        public String why() {
+            return "no majority of the nodes that decide about locks";
+        }
+    }
 
     /** Nobody decides, or it is not known what was decided. */
-    record Unknown(String why) implements LockAnswer {}
+    record Unknown(String why) implements Undecided {}
 }

@@ -8,10 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Locks as any node of the cluster gives them: finds who decides, and asks again where it is not known what was decided. */
 public final class Locks {
+    private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
+
     /** Who waits asks again so often: in time to keep its place, and soon enough when the node dies that it waits at. */
     private static final long SLICE_MS = 1_000;
     /** For so long somebody who decides is looked for: longer than it takes to elect one. */
@@ -22,6 +27,7 @@ public final class Locks {
     private final Directory directory;
     private final LockPost post;
     private final Group group;
+    private final AtomicBoolean isUndecided = new AtomicBoolean();
     /** The store of the node that was said to decide; 0 if nobody was. */
     private volatile long leader;
 
@@ -71,10 +77,25 @@ public final class Locks {
     public CompletionStage<LockAnswer> ask(LockRequest request, long waitMs) {
         long nowNanos = System.nanoTime();
         return ask(
-                request,
-                nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs),
-                nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs + PATIENCE_MS),
-                0);
+                        request,
+                        nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs),
+                        nowNanos + TimeUnit.MILLISECONDS.toNanos(waitMs + PATIENCE_MS),
+                        0)
+                .thenApply(this::noted);
+    }
+
+    /** Who asks is told each time that nobody decides; an operator once. */
+    private LockAnswer noted(LockAnswer answer) {
+        if (answer instanceof LockAnswer.Undecided undecided) {
+            if (!isUndecided.getAndSet(true)) {
+                LOG.warn(
+                        "No lock is given: {}. Start those that are away; if their disks are lost, see Locks in docs/operations.md",
+                        undecided.why());
+            }
+        } else if (isUndecided.getAndSet(false)) {
+            LOG.info("Locks are given again");
+        }
+        return answer;
     }
 
     private CompletionStage<LockAnswer> ask(LockRequest request, long untilNanos, long lastNanos, int attempt) {
@@ -85,8 +106,7 @@ public final class Locks {
                     if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
                         return ask(request, untilNanos, lastNanos, attempt);
                     }
-                    boolean isOpen = answer instanceof LockAnswer.Elsewhere || answer instanceof LockAnswer.Unknown;
-                    if (!isOpen || System.nanoTime() >= lastNanos) {
+                    if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
                         return CompletableFuture.completedFuture(answer);
                     }
                     boolean isTold = answer instanceof LockAnswer.Elsewhere elsewhere && elsewhere.leader() != leader;

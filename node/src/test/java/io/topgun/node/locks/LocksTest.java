@@ -1,0 +1,110 @@
+package io.topgun.node.locks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Directory;
+import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
+import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.Replicas;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The locks of a real node, of whose cluster the test tells it. */
+class LocksTest {
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final NodeInfo self = node(kit.system().address().toString(), 1, false);
+    private final Told directory = new Told();
+    private final Logger logger = (Logger) LoggerFactory.getLogger(Locks.class);
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path dir;
+
+    private final class Told implements Directory {
+        private volatile ClusterView view = new ClusterView(self.id(), List.of(self));
+        private Consumer<ClusterView> listener = view -> {};
+
+        void othersAre(NodeInfo... others) {
+            view = new ClusterView(
+                    self.id(), Stream.concat(Stream.of(self), Stream.of(others)).toList());
+            listener.accept(view);
+        }
+
+        @Override
+        public ClusterView view() {
+            return view;
+        }
+
+        @Override
+        public void listen(Consumer<ClusterView> listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void report(int partition, ReplicaState state) {
+            throw new AssertionError("locks have no replicas");
+        }
+    }
+
+    private static NodeInfo node(String address, long store, boolean isLeaving) {
+        return new NodeInfo(new NodeId(address, store), store, 1, "", true, isLeaving, Replicas.NONE);
+    }
+
+    @BeforeEach
+    void listen() {
+        log.start();
+        logger.addAppender(log);
+    }
+
+    @AfterEach
+    void stop() {
+        logger.detachAppender(log);
+        kit.shutdownTestKit();
+    }
+
+    private static CompletableFuture<LockAnswer> acquire(Locks locks, String lock) {
+        return locks.ask(new LockRequest.Acquire(lock, "me", 1_000, false), 0).toCompletableFuture();
+    }
+
+    /** Who was given up may be the other half, and found a group there. */
+    @Test
+    void shouldGiveNoLockAsHalfOfAClusterAndSaySoOnce() {
+        Locks locks = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId());
+        locks.start();
+        directory.othersAre(node("pekko://other", 2, false));
+        directory.othersAre();
+        for (CompletableFuture<LockAnswer> answer : List.of(acquire(locks, "a"), acquire(locks, "b"))) {
+            assertInstanceOf(LockAnswer.Elsewhere.class, answer.join());
+        }
+        assertFalse(Files.exists(dir.resolve("locks")));
+
+        directory.othersAre(node("pekko://other", 2, true));
+        directory.othersAre();
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
+        assertEquals(
+                List.of(
+                        "[WARN] No lock is given: no majority of the nodes that decide about locks. Start those that are away; if"
+                                + " their disks are lost, see Locks in docs/operations.md",
+                        "[INFO] Locks are given again"),
+                log.list.stream().map(Object::toString).toList());
+    }
+}
