@@ -1,23 +1,34 @@
 package io.topgun.node;
 
-/** Whether a disk does not answer though nothing has failed, as one on a network may for a while. */
+import io.topgun.persistence.rocksdb.StoreStats;
+import java.util.concurrent.TimeUnit;
+
+/** Whether a disk does not answer in time though nothing has failed, as one on a network or one that is dying may for a while. */
 final class Hanging {
     /** Times in a row, and no time: after a pause of the whole process the disk would seem to have taken as long. */
     private static final int LOOKS = 3;
 
-    private long commits = -1;
+    /** Who asks for a lock waits no longer for an answer, and a sibling for little more. */
+    private static final long COMMIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    /** A commit of more may take its time: that disk is busy, and so are those of the siblings. */
+    private static final long SMALL_COMMIT_BYTES = 1 << 20;
+
+    private StoreStats before = new StoreStats(0, 0, 0, 0);
     private boolean hangs;
     private int looks;
 
     /**
      * Looks again; called at even intervals.
      *
-     * @param commitsNow that were made until now
      * @param waitingWrites that are not on the disk yet
      */
-    boolean look(long commitsNow, int waitingWrites) {
-        boolean isStuck = waitingWrites > 0 && commitsNow == commits;
-        commits = commitsNow;
+    boolean look(StoreStats now, int waitingWrites) {
+        long commits = now.commits() - before.commits();
+        // Also where there was none.
+        boolean wereSlow = now.nanos() - before.nanos() >= commits * COMMIT_NANOS_MAX
+                && now.bytes() - before.bytes() <= commits * SMALL_COMMIT_BYTES;
+        boolean isStuck = waitingWrites > 0 && wereSlow;
+        before = now;
         looks = isStuck == hangs ? 0 : looks + 1;
         if (looks == LOOKS) {
             hangs = isStuck;

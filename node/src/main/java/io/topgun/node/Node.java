@@ -70,7 +70,7 @@ import org.slf4j.LoggerFactory;
 /** A running node: wires the parts together and knows whether they are ready. */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final String HANGS = "the disk does not answer";
+    private static final String HANGS = "the disk does not answer in time";
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     /** So long a replica may take to answer who reads an entry. */
     private static final Duration READ_WITHIN = Duration.ofSeconds(1);
@@ -226,7 +226,7 @@ final class Node {
         clock.watch();
         StoreHealth health = store.health();
         Optional<String> broken = health.failure();
-        boolean hangs = disk.look(store.stats().commits(), health.waitingWrites());
+        boolean hangs = disk.look(store.stats(), health.waitingWrites());
         goWithoutClients(hangs && directory.view().othersTakeWrites(), sync, locks);
         Optional<String> fault = broken.or(clock::fault);
         takesWrites = fault.isEmpty() && !isWithoutClients;
