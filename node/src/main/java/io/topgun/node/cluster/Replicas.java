@@ -18,6 +18,12 @@ public record Replicas(String letters) {
         }
     }
 
+    /** Of letters that may be any; throws {@link IllegalArgumentException} for one that stands for no state. */
+    static Replicas parse(String letters) {
+        letters.chars().forEach(letter -> ReplicaState.of((char) letter));
+        return new Replicas(letters);
+    }
+
     public ReplicaState of(int partition) {
         return ReplicaState.of(letters.charAt(partition));
     }

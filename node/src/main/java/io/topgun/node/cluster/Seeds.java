@@ -18,7 +18,11 @@ public final class Seeds {
     private Map<String, Replicas> kept;
     private boolean isFinal;
 
-    /** Those in a file, which need not exist. */
+    /**
+     * Those in a file, which need not exist.
+     *
+     * @throws IllegalArgumentException if it is damaged
+     */
     public Seeds(Path file) {
         this.file = file;
         this.kept = read(file);
@@ -28,7 +32,14 @@ public final class Seeds {
         Map<String, Replicas> members = new TreeMap<>();
         for (String line : TextFile.read(file)) {
             String[] parts = line.split(" ", 2);
-            members.put(parts[0], parts.length == 2 ? new Replicas(parts[1]) : Replicas.NONE);
+            try {
+                members.put(parts[0], parts.length == 2 ? Replicas.parse(parts[1]) : Replicas.NONE);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        file + " is damaged (" + e.getMessage()
+                                + "). Remove it, and start with --join while the others run",
+                        e);
+            }
         }
         return members;
     }

@@ -1,7 +1,11 @@
 package io.topgun.node.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +53,17 @@ class SeedsTest {
         Map<String, Replicas> members = members(SELF, SECOND, THIRD);
         seeds().keep(members);
         assertEquals(members, seeds().kept());
+    }
+
+    /** What does not say who had what would end the keeper of slots, again and again. */
+    @Test
+    void shouldNameAFileThatIsDamaged() throws IOException {
+        seeds().keep(members(SELF, SECOND));
+        Path file = directory.resolve("members");
+        Files.writeString(file, Files.readString(file).replace('L', 'M'));
+        String why = String.valueOf(
+                assertThrows(IllegalArgumentException.class, this::seeds).getMessage());
+        assertTrue(why.startsWith(file + " is damaged"), why);
     }
 
     @Test
