@@ -1,6 +1,7 @@
 package io.topgun.node;
 
 import io.topgun.node.cluster.Membership;
+import io.topgun.node.vitals.Vitals;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -8,21 +9,37 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Ends the process of a node that the cluster goes on without, or does not take, with a code that tells a supervisor what to do. */
+/** Ends the process of a node that the cluster goes on without, or does not take, or of which a part has failed, with a code that tells a supervisor what to do. */
 final class Ending {
     private static final int REFUSED = 2;
 
     /** The exit code of a node that a supervisor is to start again. */
     private static final int DOWNED = 3;
 
+    /** The same, but somebody should look why. */
+    private static final int FAILED = 4;
+
     /** How long a node may take to end once it is downed; it begins to count within as long again. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private Ending() {}
 
-    static void watch(Membership membership) {
+    static void watch(Membership membership, Vitals vitals) {
+        vitals.whenOneEnds().thenAccept(part -> {
+            if (!membership.isEnding()) {
+                haltWithout(part);
+            }
+        });
         // Not a daemon, or the JVM might come to its end, with 0, before this could end it with another code.
         new Thread(() -> exitOnceEnded(membership), "exit-once-ended").start();
+    }
+
+    /** As if it were killed: to leave in order it would need that part. */
+    private static void haltWithout(String part) {
+        System.err.println(
+                "A part of this node has failed (" + part
+                        + "), which is a defect of TopGun: please report the log. Start it again: it keeps what it has and catches up.");
+        Runtime.getRuntime().halt(FAILED);
     }
 
     private static void exitOnceEnded(Membership membership) {

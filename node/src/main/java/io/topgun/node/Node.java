@@ -44,6 +44,7 @@ import io.topgun.node.placement.Vacancies;
 import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.settings.NodeSettings;
 import io.topgun.node.settings.SettingsException;
+import io.topgun.node.vitals.Vitals;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.persistence.rocksdb.StoreHealth;
 import io.topgun.protocol.Level;
@@ -53,7 +54,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,10 +62,10 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContextExecutor;
 
 /** A running node: wires the parts together and knows whether they are ready. */
 final class Node {
@@ -82,6 +82,7 @@ final class Node {
     private final GridSettings gridSettings;
     private final SourceBoard sources = new SourceBoard();
     private final ActorSystem<Void> system;
+    private final Vitals vitals;
     private final NodeClock clock;
     private final LocalReplicas replicas = new LocalReplicas();
     private final InHand inHand = new InHand();
@@ -116,6 +117,7 @@ final class Node {
         gridSettings = GridSettings.of(settings.section("gateway"));
         clock = NodeClock.system(ClockSettings.of(settings.section("clock")));
         system = ActorSystem.create(Behaviors.empty(), settings.cluster().name(), settings.config());
+        vitals = Vitals.of(system);
         store = RocksPersistence.get(system);
         String storeDir = settings.config().getString(RocksPersistence.CONFIG + ".dir");
         incarnations = StoredPartitions.begin(store, Path.of(storeDir, "incarnations"));
@@ -147,7 +149,7 @@ final class Node {
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
         new DiskSpaceMetrics(dataDir).bindTo(registry);
         HeapGuard.start(settings.heapUsedMax(), directory::full);
-        Ending.watch(membership);
+        Ending.watch(membership, vitals);
         system.scheduler().scheduleAtFixedRate(HOLD_UP_MAX, HOLD_UP_MAX, inHand::goOn, system.executionContext());
         Peers peers = RemotePeers.open(system, membership.self(), replicas);
         ActorRef<Hub.Command> hub = hub(peers);
@@ -164,16 +166,12 @@ final class Node {
         Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), dataDir::getUsableSpace);
         Locks locks = Locks.of(system, directory, settings.dataDir().resolve("locks"), store.storeId());
         NodeMetrics.bindLocks(registry, locks);
-        for (Runnable look : List.<Runnable>of(() -> watch(sync, locks), this::tellNotices)) {
-            system.scheduler()
-                    .scheduleWithFixedDelay(
-                            WATCH_EVERY, WATCH_EVERY, look, system.dispatchers().lookup(DispatcherSelector.blocking()));
-        }
+        vitals.repeat(() -> watch(sync, locks), "watch", WATCH_EVERY, blocking());
+        vitals.repeat(this::tellNotices, "notices", WATCH_EVERY, blocking());
         HttpRoutes.Ports ports = new HttpRoutes.Ports(
                 this::whyNotReady,
                 () -> new ClusterStatus(directory.view(), settings.cluster().replicas(), vacancies.awaited()),
-                () -> CompletableFuture.supplyAsync(
-                        backups::make, system.dispatchers().lookup(DispatcherSelector.blocking())),
+                () -> CompletableFuture.supplyAsync(backups::make, blocking()),
                 locks,
                 new EntryReads(directory, peers, new Answers(system, "entries"), READ_WITHIN),
                 registry);
@@ -210,14 +208,13 @@ final class Node {
                 NodeClock::awakeMs,
                 gridSettings.sourceGrace(),
                 sources);
-        return system.systemActorOf(Hub.create(ports), Hub.NAME, Props.empty());
+        return vitals.start(Hub.create(ports), Hub.NAME);
     }
 
     private NodeGrid grid(Peers peers, ActorRef<Hub.Command> hub) {
         RemoteWrites.Ports ports =
                 new RemoteWrites.Ports(directory, replicas, peers, () -> takesWrites, NodeClock::awakeMs);
-        ActorRef<RemoteWrites.Command> writes =
-                system.systemActorOf(RemoteWrites.create(gridSettings, ports), "remote-writes", Props.empty());
+        ActorRef<RemoteWrites.Command> writes = vitals.start(RemoteWrites.create(gridSettings, ports), "remote-writes");
         return new NodeGrid(
                 new NodeGrid.Ports(directory, replicas, incarnations, peers, hub, writes, clock, () -> takesWrites));
     }
@@ -268,8 +265,12 @@ final class Node {
     }
 
     private void startLocks(Locks locks) {
-        system.dispatchers().lookup(DispatcherSelector.blocking()).execute(locks::start);
-        system.scheduler().scheduleWithFixedDelay(WATCH_EVERY, WATCH_EVERY, locks::watch, system.executionContext());
+        blocking().execute(locks::start);
+        vitals.repeat(locks::watch, "voters", WATCH_EVERY, system.executionContext());
+    }
+
+    private ExecutionContextExecutor blocking() {
+        return system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     /** Two nodes with one store would take each other's positions for their own, and show clients a part of what there is. */
@@ -294,10 +295,8 @@ final class Node {
                 inHand,
                 selections,
                 change -> hub.tell(new Hub.Published(change)));
-        system.systemActorOf(
-                SlotKeeper.create(settings.cluster(), replicaSettings, ports, directory, vacancies),
-                "slot-keeper",
-                Props.empty());
+        vitals.start(
+                SlotKeeper.create(settings.cluster(), replicaSettings, ports, directory, vacancies), "slot-keeper");
     }
 
     private void join(ClusterSettings settings, Locks locks, boolean isEmpty) {

@@ -1,5 +1,6 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.vitals.Vitals;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -7,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 
 /** The directory of a cluster's nodes: what each tells of itself is spread by Distributed Data and joined with the membership. */
 public final class DistributedDirectory implements Directory {
@@ -21,7 +21,7 @@ public final class DistributedDirectory implements Directory {
     private DistributedDirectory(ActorSystem<?> system, NodeInfo self) {
         Members alone = new Members(Told.of(self));
         known = new Known(alone.view(), alone.known());
-        keeper = system.systemActorOf(DirectoryKeeper.create(alone, this::publish), "directory", Props.empty());
+        keeper = Vitals.of(system).start(DirectoryKeeper.create(alone, this::publish), "directory");
     }
 
     /** The directory as a node sees it that is about to join. */

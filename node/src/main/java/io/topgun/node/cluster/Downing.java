@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import io.topgun.node.clock.NodeClock;
+import io.topgun.node.vitals.Vitals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,8 +99,7 @@ final class Downing {
         Duration stableAfter =
                 system.settings().config().getDuration("pekko.cluster.split-brain-resolver.stable-after");
         Downing downing = new Downing(NodeId.of(cluster.selfUniqueAddress()), stableAfter.minus(BEFORE_RESOLVER));
-        system.scheduler()
-                .scheduleWithFixedDelay(LOOK_EVERY, LOOK_EVERY, () -> downing.act(cluster), system.executionContext());
+        Vitals.of(system).repeat(() -> downing.act(cluster), "downing", LOOK_EVERY, system.executionContext());
     }
 
     private void act(Cluster cluster) {

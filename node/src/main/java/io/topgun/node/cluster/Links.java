@@ -1,12 +1,12 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.vitals.Vitals;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -36,8 +36,8 @@ public final class Links {
 
     /** Opens this node's gate: what comes for the node itself is handed to {@code inbound}, one at a time or two. */
     public static Links open(ActorSystem<?> system, Consumer<ClusterMessage> inbound) {
-        system.systemActorOf(Gate.create(inbound), GATE, Props.empty());
-        system.systemActorOf(Gate.create(inbound), LARGE_GATE, Props.empty());
+        Vitals.of(system).start(Gate.create(inbound), GATE);
+        Vitals.of(system).start(Gate.create(inbound), LARGE_GATE);
         return new Links(system);
     }
 

@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import io.topgun.node.settings.ClusterSettings;
+import io.topgun.node.vitals.Vitals;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,6 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -59,8 +59,7 @@ public final class Membership {
         List<String> known = Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed).stream()
                 .map(Address::toString)
                 .toList();
-        system.systemActorOf(
-                Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands", Props.empty());
+        Vitals.of(system).start(Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands");
         Downing.start(system);
         LastVote.keep(system);
         Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());

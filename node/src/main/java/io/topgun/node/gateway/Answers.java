@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import io.topgun.node.partition.ReadReply;
+import io.topgun.node.vitals.Vitals;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,7 +9,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
@@ -27,7 +27,7 @@ public final class Answers {
 
     /** An address with a name of its own on its node. */
     public Answers(ActorSystem<?> system, String name) {
-        ref = system.systemActorOf(behavior(), name, Props.empty());
+        ref = Vitals.of(system).start(behavior(), name);
     }
 
     private Behavior<ReadReply> behavior() {

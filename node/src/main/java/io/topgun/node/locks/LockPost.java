@@ -3,6 +3,7 @@ package io.topgun.node.locks;
 import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
+import io.topgun.node.vitals.Vitals;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.japi.function.Function;
@@ -57,13 +57,13 @@ final class LockPost implements RaftPost.Peers {
 
     /** Has what other nodes ask this one handed on, one at a time. */
     void open(Consumer<ClusterMessage> inbound) {
-        system.systemActorOf(
-                Behaviors.<ClusterMessage>receiveMessage(message -> {
-                    inbound.accept(message);
-                    return Behaviors.same();
-                }),
-                NAME,
-                Props.empty());
+        Vitals.of(system)
+                .start(
+                        Behaviors.<ClusterMessage>receiveMessage(message -> {
+                            inbound.accept(message);
+                            return Behaviors.same();
+                        }),
+                        NAME);
     }
 
     CompletionStage<LockAnswer> ask(NodeInfo node, LockRequest request, long waitMs) {
