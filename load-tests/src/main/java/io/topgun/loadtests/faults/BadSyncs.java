@@ -15,9 +15,9 @@ final class BadSyncs {
         return new BadSyncs(pid, "error=EIO");
     }
 
-    /** Every one takes so long, in seconds, as where the disk is on a network. */
-    static BadSyncs waiting(long pid, int seconds) throws IOException {
-        return new BadSyncs(pid, "delay_enter=" + seconds + "s");
+    /** Every one takes so long, as where the disk is on a network. */
+    static BadSyncs waiting(long pid, int ms) throws IOException {
+        return new BadSyncs(pid, "delay_enter=" + ms + "ms");
     }
 
     private BadSyncs(long pid, String how) throws IOException {

@@ -25,6 +25,10 @@ public enum Fault {
     SYNC_ERROR(1),
     /** Its disk does not answer for half a minute, and then goes on. */
     DISK_HANGS(1),
+    /** For as long each sync takes a second and a half. */
+    DISK_SLOW(1),
+    /** For half a minute it gets a twenty-fifth of the time, as on a machine that others keep busy. */
+    STARVED(1),
     /** The member with the lowest address is killed, who leads. */
     KILL_LEADER(2),
     /** One is killed, and another as soon as the first is back. */
@@ -35,6 +39,8 @@ public enum Fault {
     WIPE(2),
     /** Killed, and started on its disk as that was some seconds before, as from the snapshot of a volume. */
     REVERTED(2),
+    /** Killed, and started with a bit flipped in one of its files; later on an empty disk. */
+    ROT(2),
     /** All are stopped and started, one after another. */
     ROLLING(2),
     /** Nothing gets from one half of the nodes to the other. */
@@ -51,6 +57,8 @@ public enum Fault {
     LOSSY(3),
     /** The connections between one and the others are reset again and again, as by a firewall that forgets them. */
     RESETS(3),
+    /** The links between one and the others carry less than is written. */
+    NARROW(3),
     /** One is halted again and again, for long enough to be missed and too short to be given up. */
     FLAPPING(3),
     /** It is away while the others take 100,000 changes that it reads afterwards. */
@@ -91,8 +99,8 @@ public enum Fault {
         return switch (this) {
             case CLOCK_AHEAD, CLOCK_BEHIND -> FakeClock.missing();
             case DISK_FULL -> SmallDisk.missing();
-            case SYNC_ERROR, DISK_HANGS -> BadSyncs.missing();
-            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, RESETS, BEHIND -> Network.missing();
+            case SYNC_ERROR, DISK_HANGS, DISK_SLOW -> BadSyncs.missing();
+            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, RESETS, NARROW, BEHIND -> Network.missing();
             default -> Optional.empty();
         };
     }

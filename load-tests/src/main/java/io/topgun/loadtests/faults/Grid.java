@@ -135,9 +135,13 @@ final class Grid implements AutoCloseable {
         }
     }
 
+    boolean isReady(Victim node) throws InterruptedException {
+        return get(node, "/health/ready").isPresent();
+    }
+
     /** Whether it is ready, sees all others, and every partition has all its replicas live. */
     private boolean isWhole(Victim node) throws InterruptedException {
-        return get(node, "/health/ready").isPresent()
+        return isReady(node)
                 && status(node).filter(status -> status.isWhole(nodes.size())).isPresent();
     }
 

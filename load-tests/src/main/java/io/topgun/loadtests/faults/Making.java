@@ -1,19 +1,17 @@
 package io.topgun.loadtests.faults;
 
+import static io.topgun.loadtests.faults.Operator.hold;
+
 import io.topgun.loadtests.Status;
 import io.topgun.protocol.Level;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Makes faults, and heals them. */
 final class Making {
-    private static final int HANG_SECONDS = 30;
     private static final int CLOCK_JUMP_SECONDS = 600;
     private static final int ISOLATED_MS = 60_000;
     /** Within some 3 s from then on both sides of a cut decide who goes on. */
@@ -21,15 +19,14 @@ final class Making {
 
     private static final int LOST_PERCENT = 30;
     private static final int RESET_PERCENT = 1;
-    private static final int LOSSY_MS = 30_000;
+    private static final int IMPAIRED_MS = 30_000;
+    private static final int NARROW_KILOBYTES = 30;
+    private static final Duration STARVED = Duration.ofMillis(480);
+    private static final int FED_MS = 20;
     private static final int FLAPS = 5;
     private static final Duration FLAP = Duration.ofSeconds(5);
     /** A little less than a node is silent before it is given up. */
     private static final int STAGGER_MS = 4_000;
-    /** RocksDB would look after 5 s whether there is room again. */
-    private static final int ROOM_MS = 7_000;
-
-    private static final Duration TROUBLE_WITHIN = Duration.ofSeconds(30);
 
     private static final int NODES_ADDED = 2;
 
@@ -38,13 +35,17 @@ final class Making {
     private final Network network = new Network();
     private final List<String> figures = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
+    private final Operator operator;
     private final Scaling scaling;
+    private final DiskFaults disks;
     private Optional<Behind> behind = Optional.empty();
 
     Making(Grid grid, Clients clients) {
         this.grid = grid;
         this.clients = clients;
         this.scaling = new Scaling(grid, clients, figures::add, findings::add);
+        this.operator = new Operator(grid, clients);
+        this.disks = new DiskFaults(grid, clients, scaling, figures::add);
     }
 
     /** What was measured since the last time. */
@@ -95,46 +96,48 @@ final class Making {
         Victim node = grid.nodes().get(step.node());
         switch (step.fault()) {
             case KILL -> {
-                kill(node);
+                operator.kill(node);
                 if (step.moment() == Schedule.Moment.STARTING) {
                     node.start(node.data(), step.snapshotEvery());
                     Thread.sleep(step.delayMs());
                     node.kill();
                 }
-                start(node, step);
+                operator.start(node, step);
             }
             case KILL_LEADER -> {
-                kill(grid.nodes().get(0)); // who has the lowest address
-                start(grid.nodes().get(0), step);
+                operator.kill(grid.nodes().get(0)); // who has the lowest address
+                operator.start(grid.nodes().get(0), step);
             }
             case KILL_TWO -> {
-                kill(node);
-                start(node, step);
+                operator.kill(node);
+                operator.start(node, step);
                 Victim other = grid.others(node).get(0);
-                kill(other);
-                start(other, step);
+                operator.kill(other);
+                operator.start(other, step);
             }
             case KILL_STAGGERED -> killStaggered(node, step);
             case KILL_ALL -> killAll(step);
-            case WIPE -> wipe(node, step);
-            case REVERTED -> revert(node, step);
+            case WIPE -> disks.wipe(node, step);
+            case REVERTED -> disks.revert(node, step);
             case TERM -> {
-                terminate(node);
-                start(node, step);
+                operator.terminate(node);
+                operator.start(node, step);
             }
             case ROLLING -> {
                 for (Victim each : grid.staying()) {
-                    terminate(each);
-                    start(each, step);
+                    operator.terminate(each);
+                    operator.start(each, step);
                 }
             }
             case STOP_1, STOP_10, STOP_40 ->
                 node.halt(Duration.ofSeconds(step.fault().stopSeconds()));
             case CLOCK_AHEAD -> jump(node, CLOCK_JUMP_SECONDS, step);
             case CLOCK_BEHIND -> jump(node, -CLOCK_JUMP_SECONDS, step);
-            case DISK_FULL -> fillDisk(node, step);
-            case SYNC_ERROR -> failSyncs(node, step);
-            case DISK_HANGS -> hang(node);
+            case DISK_FULL -> disks.fill(node, step);
+            case SYNC_ERROR -> disks.failSyncs(node, step);
+            case DISK_HANGS -> disks.hang(node);
+            case DISK_SLOW -> disks.slow(node);
+            case ROT -> disks.rot(node, step);
             case HALVES -> halve(step.holdMs());
             case HALVES_9 -> halve(GIVEN_UP_FROM_MS + 4 * step.delayMs());
             case ISOLATED -> split(List.of(node), grid.others(node), step.holdMs());
@@ -146,13 +149,24 @@ final class Making {
             }
             case LOSSY -> {
                 network.impair(node, grid.others(node), LOST_PERCENT);
-                hold(LOSSY_MS);
+                hold(IMPAIRED_MS);
                 network.heal();
             }
             case RESETS -> {
                 network.reset(node, grid.others(node), RESET_PERCENT);
-                hold(LOSSY_MS);
+                hold(IMPAIRED_MS);
                 network.heal();
+            }
+            case NARROW -> {
+                network.narrow(node, grid.others(node), NARROW_KILOBYTES);
+                hold(IMPAIRED_MS);
+                network.heal();
+            }
+            case STARVED -> {
+                for (int i = 0; i < IMPAIRED_MS / (STARVED.toMillis() + FED_MS); i++) {
+                    node.halt(STARVED);
+                    hold(FED_MS);
+                }
             }
             case FLAPPING -> {
                 for (int i = 0; i < FLAPS; i++) {
@@ -164,28 +178,6 @@ final class Making {
             case SCALE -> scaling.scale(NODES_ADDED, 1, step);
             case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS, step); // some partitions are on these alone
         }
-        grid.awaitWhole();
-    }
-
-    /** As nobody may write before a node without others is checked, lest what it lost be written over. */
-    private void rest() {
-        if (grid.isOne()) {
-            clients.shut();
-        }
-    }
-
-    private void kill(Victim node) throws IOException, InterruptedException {
-        node.kill();
-        rest();
-    }
-
-    private void terminate(Victim node) throws IOException, InterruptedException {
-        node.terminate();
-        rest();
-    }
-
-    private void start(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        node.start(node.data(), step.snapshotEvery());
         grid.awaitWhole();
     }
 
@@ -211,104 +203,19 @@ final class Making {
         }
         clients.shut();
         if (!grid.isOne() && step.holdMs() % 2 == 0) {
-            loseDisk(grid.nodes().get(step.node()));
+            operator.loseDisk(grid.nodes().get(step.node()));
         }
         for (Victim node : grid.staying()) {
             node.start(node.data(), step.snapshotEvery());
         }
     }
 
-    private void wipe(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        node.kill();
-        loseDisk(node);
-        start(node, step);
-    }
-
-    /** Nobody tells the node that its disk is an older one. */
-    private void revert(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        Path snapshot = node.data().resolveSibling("snapshot");
-        node.whileHalted(() -> Tool.run("cp", "-a", node.data().toString(), snapshot.toString()));
-        hold(step.holdMs());
-        node.kill();
-        loseDisk(node);
-        Files.move(snapshot, node.data());
-        start(node, step);
-    }
-
-    private void loseDisk(Victim node) throws InterruptedException {
-        Tool.run("rm", "-rf", node.data().toString());
-        clients.history().disksLost(grid.writersTo(node));
-    }
-
     private void jump(Victim node, int seconds, Schedule.Step step) throws IOException, InterruptedException {
         node.clock().set(seconds);
         try {
-            awaitTrouble(step);
+            operator.awaitTrouble(step);
         } finally {
             node.clock().set(0);
-        }
-    }
-
-    private void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        BadSyncs errors = BadSyncs.failing(node.pid());
-        try {
-            awaitTrouble(step);
-        } finally {
-            errors.end();
-        }
-        kill(node);
-        start(node, step);
-    }
-
-    private void hang(Victim node) throws IOException, InterruptedException {
-        BadSyncs waiting = BadSyncs.waiting(node.pid(), HANG_SECONDS);
-        try {
-            hold(HANG_SECONDS * 1_000);
-        } finally {
-            waiting.end();
-        }
-    }
-
-    private void fillDisk(Victim node, Schedule.Step step) throws IOException, InterruptedException {
-        kill(node);
-        SmallDisk disk = new SmallDisk(node.disk(), bytes(node.data()));
-        try {
-            Tool.run("cp", "-a", node.data() + "/.", node.disk().toString());
-            node.start(node.disk(), step.snapshotEvery());
-            grid.awaitWhole();
-            clients.open(grid.addresses());
-            clients.awaitAcknowledgements(1);
-            scaling.beginChurn(step);
-            disk.fill();
-            awaitTrouble(step);
-            // One that is alone would have its clients compare what was away for a moment, which its checks take for a
-            // fault.
-            if (!grid.isOne() && step.holdMs() % 2 == 0) {
-                disk.relieve(); // as by a log that is rotated: the node must not make use of it
-                hold(ROOM_MS);
-            }
-            kill(node);
-            disk.relieve();
-            Tool.run("rm", "-rf", node.data().toString());
-            Tool.run("cp", "-a", node.disk().toString(), node.data().toString());
-        } finally {
-            disk.unmount();
-        }
-        start(node, step);
-    }
-
-    private static long bytes(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
-        }
-    }
-
-    /** A node alone must refuse writes; where there are others they take them, and nobody need notice. */
-    private void awaitTrouble(Schedule.Step step) throws InterruptedException {
-        if (grid.isOne()) {
-            clients.require(clients.history().awaitRefusals(1, TROUBLE_WITHIN), "The fault is not felt");
-        } else {
-            hold(step.holdMs());
         }
     }
 
@@ -323,11 +230,6 @@ final class Making {
         network.heal();
     }
 
-    /** Lets a fault last, not a wait for anything. */
-    private static void hold(int ms) throws InterruptedException {
-        Thread.sleep(ms);
-    }
-
     private void fallBehind(Victim node, Schedule.Step step) throws IOException, InterruptedException {
         // So that the traffic is that of the changes, and the processors' time that of catching up.
         clients.settle();
@@ -339,7 +241,7 @@ final class Making {
         behind = Optional.of(bulk);
         network.count(node);
         long startNanos = System.nanoTime();
-        start(node, step);
+        operator.start(node, step);
         Duration ready = Duration.ofNanos(System.nanoTime() - startNanos);
         if (!bulk.awaitEqual(node) || !bulk.awaitEqual(other)) {
             throw new IllegalStateException("What was written while " + node + " was away is not everywhere");

@@ -39,8 +39,17 @@ final class Network {
         filterSome(node, others, percent, "reject with tcp reset");
     }
 
+    /** From now on each of these links carries so many kilobytes a second, and loses the rest. */
+    void narrow(Victim node, List<Victim> others, int kilobytes) throws InterruptedException {
+        // A packet on the loopback has up to 64 kilobytes, and has to fit.
+        filterAround(node, others, "limit rate over " + kilobytes + " kbytes/second burst 64 kbytes drop");
+    }
+
     private void filterSome(Victim node, List<Victim> others, int percent, String verdict) throws InterruptedException {
-        String rule = "numgen random mod 100 < " + percent + " " + verdict;
+        filterAround(node, others, "numgen random mod 100 < " + percent + " " + verdict);
+    }
+
+    private void filterAround(Victim node, List<Victim> others, String rule) throws InterruptedException {
         for (Victim other : others) {
             filter(node, other, rule);
             filter(other, node, rule);

@@ -24,6 +24,7 @@ final class Victim implements AutoCloseable {
     /** A node ends with it when the others went on without it. */
     private static final int DOWNED = 3;
 
+    private static final int REFUSED = 2;
     private static final int TERMINATED = 128 + 15;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
@@ -167,6 +168,11 @@ final class Victim implements AutoCloseable {
     /** Whether it has ended by itself, for good. */
     synchronized boolean hasFailed() {
         return mayRun && !process().isAlive() && !wasDowned(process());
+    }
+
+    /** Whether it has said why it does not start. */
+    synchronized boolean hasRefused() {
+        return process().exitCode().orElse(0) == REFUSED;
     }
 
     synchronized boolean isRunning() {

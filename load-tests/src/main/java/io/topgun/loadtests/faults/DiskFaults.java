@@ -1,0 +1,128 @@
+package io.topgun.loadtests.faults;
+
+import static io.topgun.loadtests.faults.Operator.hold;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Makes the faults of a node's disk, and heals them. */
+final class DiskFaults {
+    private static final int DELAYED_MS = 30_000;
+    /** Too short to count as no answer. */
+    private static final int SLOW_MS = 1_500;
+    /** For a node to start, and to meet the damage or tell others what it makes of it. */
+    private static final int DAMAGED_MS = 20_000;
+    /** RocksDB would look after 5 s whether there is room again. */
+    private static final int ROOM_MS = 7_000;
+
+    private final Grid grid;
+    private final Clients clients;
+    private final Operator operator;
+    private final Scaling scaling;
+    private final Consumer<String> figures;
+
+    DiskFaults(Grid grid, Clients clients, Scaling scaling, Consumer<String> figures) {
+        this.grid = grid;
+        this.clients = clients;
+        this.operator = new Operator(grid, clients);
+        this.scaling = scaling;
+        this.figures = figures;
+    }
+
+    void wipe(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        node.kill();
+        operator.loseDisk(node);
+        operator.start(node, step);
+    }
+
+    /** Nobody tells the node that its disk is an older one. */
+    void revert(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        Path snapshot = node.data().resolveSibling("snapshot");
+        node.whileHalted(() -> Tool.run("cp", "-a", node.data().toString(), snapshot.toString()));
+        hold(step.holdMs());
+        node.kill();
+        operator.loseDisk(node);
+        Files.move(snapshot, node.data());
+        operator.start(node, step);
+    }
+
+    /** The node may refuse to start, stop writing or go on, but must tell nobody anything wrong. Then its disk is replaced. */
+    void rot(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        node.kill();
+        String where = Rot.flipBit(node.data(), new Random(step.holdMs()));
+        node.start(node.data(), step.snapshotEvery());
+        hold(DAMAGED_MS);
+        clients.require(!node.hasFailed() || node.hasRefused(), node + " has ended without saying why, for " + where);
+        figures.accept("rot: " + where
+                + (node.hasFailed()
+                        ? "; it did not start"
+                        : grid.isReady(node) ? "; it went on" : "; it was not ready"));
+        wipe(node, step);
+    }
+
+    void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        BadSyncs errors = BadSyncs.failing(node.pid());
+        try {
+            operator.awaitTrouble(step);
+        } finally {
+            errors.end();
+        }
+        operator.kill(node);
+        operator.start(node, step);
+    }
+
+    void hang(Victim node) throws IOException, InterruptedException {
+        delaySyncs(node, DELAYED_MS);
+    }
+
+    void slow(Victim node) throws IOException, InterruptedException {
+        delaySyncs(node, SLOW_MS);
+    }
+
+    private void delaySyncs(Victim node, int ms) throws IOException, InterruptedException {
+        BadSyncs waiting = BadSyncs.waiting(node.pid(), ms);
+        try {
+            hold(DELAYED_MS);
+        } finally {
+            waiting.end();
+        }
+    }
+
+    void fill(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        operator.kill(node);
+        SmallDisk disk = new SmallDisk(node.disk(), bytes(node.data()));
+        try {
+            Tool.run("cp", "-a", node.data() + "/.", node.disk().toString());
+            node.start(node.disk(), step.snapshotEvery());
+            grid.awaitWhole();
+            clients.open(grid.addresses());
+            clients.awaitAcknowledgements(1);
+            scaling.beginChurn(step);
+            disk.fill();
+            operator.awaitTrouble(step);
+            // One that is alone would have its clients compare what was away for a moment, which its checks take for a
+            // fault.
+            if (!grid.isOne() && step.holdMs() % 2 == 0) {
+                disk.relieve(); // as by a log that is rotated: the node must not make use of it
+                hold(ROOM_MS);
+            }
+            operator.kill(node);
+            disk.relieve();
+            Tool.run("rm", "-rf", node.data().toString());
+            Tool.run("cp", "-a", node.disk().toString(), node.data().toString());
+        } finally {
+            disk.unmount();
+        }
+        operator.start(node, step);
+    }
+
+    private static long bytes(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        }
+    }
+}
