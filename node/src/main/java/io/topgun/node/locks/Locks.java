@@ -88,9 +88,7 @@ public final class Locks {
     private LockAnswer noted(LockAnswer answer) {
         if (answer instanceof LockAnswer.Undecided undecided) {
             if (!isUndecided.getAndSet(true)) {
-                LOG.warn(
-                        "No lock is given: {}. Start those that are away; if their disks are lost, see Locks in docs/operations.md",
-                        undecided.why());
+                LOG.warn("No lock is given: {}. See Locks in docs/operations.md", undecided.why());
             }
         } else if (isUndecided.getAndSet(false)) {
             LOG.info("Locks are given again");

@@ -102,8 +102,7 @@ class LocksTest {
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
         assertEquals(
                 List.of(
-                        "[WARN] No lock is given: no majority of the nodes that decide about locks. Start those that are away; if"
-                                + " their disks are lost, see Locks in docs/operations.md",
+                        "[WARN] No lock is given: no majority of the nodes that decide about locks. See Locks in docs/operations.md",
                         "[INFO] Locks are given again"),
                 log.list.stream().map(Object::toString).toList());
     }

@@ -3,8 +3,6 @@ package io.topgun.persistence.rocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -47,14 +45,20 @@ final class Database implements AutoCloseable {
     private final RocksDB db;
     private final Map<Column, ColumnFamilyHandle> families = new EnumMap<>(Column.class);
 
-    private Database(StoreSettings settings, Path dir) throws RocksDBException {
+    private interface Opener {
+        RocksDB open(
+                DBOptions options, String dir, List<ColumnFamilyDescriptor> families, List<ColumnFamilyHandle> handles)
+                throws RocksDBException;
+    }
+
+    private Database(StoreSettings settings, Path dir, Opener opener) throws RocksDBException {
         LRUCache cache = own(new LRUCache(settings.blockCacheBytes()));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Column column : Column.values())
             descriptors.add(new ColumnFamilyDescriptor(column.family(), own(familyOptions(column, settings, cache))));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
-            db = RocksDB.open(own(options(settings, own(new StaysFailed()))), dir.toString(), descriptors, handles);
+            db = opener.open(own(options(settings, own(new StaysFailed()))), dir.toString(), descriptors, handles);
         } catch (RocksDBException e) {
             closeOptions();
             throw e;
@@ -63,33 +67,31 @@ final class Database implements AutoCloseable {
     }
 
     /** Opens or creates it, unless it lacks something of what was synced up to a sequence number. */
-    static Database open(StoreSettings settings, Path dir, long syncedTo) throws RocksDBException, IOException {
+    static Database open(StoreSettings settings, Path dir, long syncedTo) throws RocksDBException {
         refuseUnknownFamilies(dir);
-        // Before it is opened: afterwards a log that is brought back would count as done with.
-        if (syncedTo > 0 && !hasLog(dir)) throw lost(dir, "is missing");
-        Database database = new Database(settings, dir);
-        if (database.db.getLatestSequenceNumber() < syncedTo) {
-            database.close();
-            throw lost(dir, "was damaged or cut short");
-        }
-        return database;
+        if (syncedTo > 0 && latestSequenceNumber(settings, dir) < syncedTo)
+            throw new RocksStoreException(
+                    Reason.CORRUPT,
+                    "the store lacks writes that were synced, as its log (%s/*.log) is missing, damaged or cut short."
+                                    .formatted(dir)
+                            + " To go on without them: touch " + dir.resolveSibling(RocksStore.RESTORED));
+        return new Database(settings, dir, RocksDB::open);
     }
 
-    private static boolean hasLog(Path dir) throws IOException {
-        try (DirectoryStream<Path> logs = Files.newDirectoryStream(dir, "*.log")) {
-            return logs.iterator().hasNext();
+    /** Only reads: who opens it to write is done with its logs, also with one that could still be brought back. */
+    private static long latestSequenceNumber(StoreSettings settings, Path dir) throws RocksDBException {
+        if (!exists(dir)) return 0;
+        try (Database found = new Database(settings, dir, RocksDB::openReadOnly)) {
+            return found.db.getLatestSequenceNumber();
         }
     }
 
-    private static RocksStoreException lost(Path dir, String how) {
-        return new RocksStoreException(
-                Reason.CORRUPT,
-                "the store lacks writes that were synced, as its log (%s/*.log) %s. To go on without them: touch %s"
-                        .formatted(dir, how, dir.resolveSibling(RocksStore.RESTORED)));
+    private static boolean exists(Path dir) {
+        return Files.exists(dir.resolve("CURRENT"));
     }
 
     private static void refuseUnknownFamilies(Path dir) throws RocksDBException {
-        if (!Files.exists(dir.resolve("CURRENT"))) return;
+        if (!exists(dir)) return;
         try (Options options = new Options()) {
             for (byte[] family : RocksDB.listColumnFamilies(options, dir.toString())) {
                 boolean known = Arrays.stream(Column.values()).anyMatch(c -> Arrays.equals(c.family(), family));
@@ -110,6 +112,10 @@ final class Database implements AutoCloseable {
                 // acknowledged lies before the last sync. So: everything up to the first bad record,
                 // and open() looks whether that is all.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+                // The tables alone are a state that there once was: else events might be gone for a snapshot that was
+                // in
+                // a log that is lost.
+                .setAtomicFlush(true)
                 .setMaxTotalWalSize(settings.walBytesMax())
                 // What a start reads of the log may never have been synced, and nobody syncs it any more: it goes into
                 // tables.

@@ -12,10 +12,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.persistence.SelectedSnapshot;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 /** The write-ahead log as a disk or a person may leave it: without something that was confirmed. Nobody may go on as if it were whole. */
 class DamagedLogTest {
@@ -90,6 +95,50 @@ class DamagedLogTest {
         assertRefused(crashed);
         Files.move(away, log);
         assertHas(EVENTS, crashed);
+    }
+
+    @Test
+    void shouldHaveAllAgainWhenADamagedLogIsMended() throws IOException {
+        Path log = StoreFiles.log(crashed);
+        flip(log, lengths.get(1));
+        assertRefused(crashed);
+        flip(log, lengths.get(1));
+        assertHas(EVENTS, crashed);
+    }
+
+    @Test
+    void shouldOpenWithoutTheLogOfOneThatWasClosed() throws IOException {
+        assertHas(EVENTS, crashed);
+        Files.delete(StoreFiles.log(crashed));
+        assertHas(EVENTS, crashed);
+    }
+
+    /** The events fill their memory and go into tables; the snapshot that stands for the deleted ones has to go with them. */
+    @Test
+    void shouldGoOnWithAStateThatThereOnceWasWhenAllLogsAreLost() throws IOException {
+        AtomicBoolean isBroken = new AtomicBoolean();
+        StoreSettings little = TestStore.settings(crashed, RocksPersistence.CONFIG + ".write-buffer = 256 KiB");
+        try (TestStore store = new TestStore(little, log -> rows -> {
+            if (isBroken.get()) throw new RocksDBException("so that it is closed without a flush");
+            log.write(rows);
+        })) {
+            await(store.save("p", 3, "abc"));
+            await(store.deleteTo("p", 3));
+            // Writes wait where two memories are full, so the first of these are in tables.
+            for (int n = 1; n <= 12; n++) await(store.append("q", n, "-".repeat(100_000)));
+            isBroken.set(true);
+            assertThrows(RuntimeException.class, () -> await(store.append("q", 13, "-")));
+        }
+        for (Path log : StoreFiles.logs(crashed)) Files.delete(log);
+        Files.createFile(crashed.resolve(RocksStore.RESTORED));
+        try (TestStore store = new TestStore(crashed)) {
+            assertEquals(List.of(), store.texts("p"));
+            assertEquals(
+                    Optional.of("abc"),
+                    store.snapshots()
+                            .load("p", SnapshotSelectionCriteria.latest())
+                            .map(SelectedSnapshot::snapshot));
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.topgun.persistence.rocksdb;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The files of a store, for those who do to them what a crash or a disk does. */
@@ -11,10 +12,12 @@ final class StoreFiles {
 
     /** The write-ahead log of one that has only one. */
     static Path log(Path store) throws IOException {
+        return logs(store).getFirst();
+    }
+
+    static List<Path> logs(Path store) throws IOException {
         try (Stream<Path> files = Files.list(store.resolve("db"))) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .findFirst()
-                    .orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".log")).toList();
         }
     }
 
