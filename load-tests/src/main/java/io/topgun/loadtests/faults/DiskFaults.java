@@ -57,11 +57,15 @@ final class DiskFaults {
         node.start(node.data(), step.snapshotEvery());
         hold(DAMAGED_MS);
         clients.require(!node.hasFailed() || node.hasRefused(), node + " has ended without saying why, for " + where);
-        figures.accept("rot: " + where
-                + (node.hasFailed()
-                        ? "; it did not start"
-                        : grid.isReady(node) ? "; it went on" : "; it was not ready"));
+        figures.accept("rot: " + where + "; it " + fate(node));
         wipe(node, step);
+    }
+
+    private String fate(Victim node) throws InterruptedException {
+        if (node.hasFailed()) {
+            return "did not start";
+        }
+        return grid.isReady(node) ? "went on" : "was not ready";
     }
 
     void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {

@@ -78,7 +78,10 @@ final class Database implements AutoCloseable {
         return new Database(settings, dir, RocksDB::open);
     }
 
-    /** Only reads: who opens it to write is done with its logs, also with one that could still be brought back. */
+    /**
+     * Only reads: who opens it to write is done with its logs, also with one that could still be brought back. So it makes no family, and
+     * a version that adds one has to leave that out here.
+     */
     private static long latestSequenceNumber(StoreSettings settings, Path dir) throws RocksDBException {
         if (!exists(dir)) return 0;
         try (Database found = new Database(settings, dir, RocksDB::openReadOnly)) {
@@ -112,9 +115,8 @@ final class Database implements AutoCloseable {
                 // acknowledged lies before the last sync. So: everything up to the first bad record,
                 // and open() looks whether that is all.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-                // The tables alone are a state that there once was: else events might be gone for a snapshot that was
-                // in
-                // a log that is lost.
+                // The tables alone are a state that there once was: else events might be gone for a snapshot
+                // that was in a log that is lost.
                 .setAtomicFlush(true)
                 .setMaxTotalWalSize(settings.walBytesMax())
                 // What a start reads of the log may never have been synced, and nobody syncs it any more: it goes into
