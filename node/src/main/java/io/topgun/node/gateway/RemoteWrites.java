@@ -103,6 +103,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     /** By the same marks: when the latest was sent of what a node has answered. */
     private final Map<Long, Long> reachedMs = new HashMap<>();
 
+    private final Laggards laggards;
     private ClusterView view;
     private long nextTag;
     private int ops;
@@ -119,6 +120,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         this.settings = settings;
         this.ports = ports;
         this.timers = timers;
+        laggards = new Laggards(settings.submitTimeout().toMillis());
         ActorRef<Command> me = context.getSelf();
         replyTo = context.messageAdapter(Submit.Result.class, Answered::new);
         view = ports.directory().view();
@@ -181,6 +183,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         one.to.ifPresent(node -> {
             one.tried.add(node);
             one.sends++;
+            laggards.sent(mark(node), tag, one.sentMs);
             Apply apply = one.apply;
             ports.peers()
                     .tell(
@@ -196,18 +199,25 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         });
     }
 
+    /** The best that has not had them; one that lags only if all do. */
     private Optional<NodeId> next(InFlight one) {
+        Optional<NodeId> spared = Optional.empty();
         for (NodeId node : writers.computeIfAbsent(one.partition, partition -> Sources.writers(view, partition))) {
-            if (!one.tried.contains(node)) {
+            if (one.tried.contains(node)) {
+                continue;
+            }
+            if (!laggards.isSpared(mark(node), one.sentMs)) {
                 return Optional.of(node);
             }
+            spared = spared.isPresent() ? spared : Optional.of(node);
         }
-        return Optional.empty();
+        return spared;
     }
 
     private void onAnswered(Submit.Result answer) {
         long tag = answer.tag() >>> NODE_BITS;
         heardMs.put(answer.tag() & NODE_MASK, ports.nowMs().getAsLong());
+        laggards.answered(answer.tag() & NODE_MASK, tag);
         InFlight one = inFlight.get(tag);
         if (one == null) {
             return; // somebody else was faster
@@ -255,6 +265,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
                 done(entry.getKey(), one);
                 one.apply.refuse(ErrorCode.NOT_PERSISTED, "no replica has answered in time");
             } else if (nowMs - dueSinceMs(one) >= timeoutMs || one.to.isEmpty() || isSilent(one, nowMs)) {
+                one.to.ifPresent(node -> laggards.late(mark(node)));
                 goOn(entry.getKey(), one);
             }
         }

@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
@@ -21,6 +22,7 @@ import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -59,7 +61,7 @@ class RemoteWritesTest {
     }
 
     private static NodeId id(String name) {
-        return new NodeId(name, 1);
+        return new NodeId(name, name.hashCode());
     }
 
     private static Replicas replicas(String name) {
@@ -174,6 +176,17 @@ class RemoteWritesTest {
         send(1);
         tick(TIMEOUT_MS / 4);
         answer(sent.getLast(), Level.PERSISTED);
+        answer(sent.getFirst(), Level.PERSISTED);
+        send(1);
+        assertEquals(to().getFirst(), to().getLast());
+    }
+
+    @Test
+    void shouldNotTakeANodeForSilentThatAnswersWhatASiblingHasAnsweredAlready() {
+        send(1);
+        tick(TIMEOUT_MS / 4);
+        answer(sent.getLast(), Level.PERSISTED);
+        tick(TIMEOUT_MS);
         send(1);
         tick(TIMEOUT_MS / 10);
         answer(sent.getFirst(), Level.PERSISTED);
@@ -181,6 +194,41 @@ class RemoteWritesTest {
         assertEquals(3, sent.size());
         tick(1);
         assertEquals(4, sent.size());
+    }
+
+    /** Else all of them would pile up in the queue to it, and each would wait before it goes to the sibling. */
+    @Test
+    void shouldSendANodeThatLagsOneMessageInEachTimeout() {
+        send(1);
+        String lagging = to().getFirst();
+        tick(TIMEOUT_MS / 4);
+        answer(sent.getLast(), Level.PERSISTED);
+        for (int i = 0; i < 12; i++) {
+            send(1);
+            tick(TIMEOUT_MS / 4 - 1);
+            if (to().getLast().equals(lagging)) {
+                tick(1);
+                answer(sent.getLast(), Level.PERSISTED);
+            } else {
+                answer(sent.getLast(), Level.PERSISTED);
+                tick(1);
+            }
+        }
+        assertEquals(13, done.size());
+        assertEquals(1 + 3, Collections.frequency(to(), lagging));
+    }
+
+    @Test
+    void shouldSpareANodeUntilItHasAnsweredTheLatest() {
+        send(1);
+        send(1);
+        tick(TIMEOUT_MS / 4);
+        answer(sent.getFirst(), Level.PERSISTED);
+        send(1);
+        assertNotEquals(to().getFirst(), to().getLast());
+        answer(sent.get(1), Level.PERSISTED);
+        send(1);
+        assertEquals(to().getFirst(), to().getLast());
     }
 
     @Test
