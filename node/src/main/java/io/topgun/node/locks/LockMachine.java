@@ -90,8 +90,14 @@ final class LockMachine extends BaseStateMachine {
     synchronized CompletableFuture<Void> whenNext(String owner, long withinMs) {
         CompletableFuture<Void> next = new CompletableFuture<>();
         waiting.put(owner, next);
-        return next.completeOnTimeout(null, withinMs, TimeUnit.MILLISECONDS)
-                .whenComplete((done, failure) -> forget(owner, next));
+        // Not what is given out: a stage that somebody completes does not run its action.
+        var unused = next.whenComplete((done, failure) -> forget(owner, next));
+        return next.completeOnTimeout(null, withinMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** How many owners wait to be told of their turn. */
+    synchronized int waiting() {
+        return waiting.size();
     }
 
     private synchronized void forget(String owner, CompletableFuture<Void> next) {
