@@ -5,8 +5,6 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -60,26 +58,24 @@ final class ClusterReads {
     }
 
     private CompletableFuture<List<Entry>> ask(Iterator<URI> left, String resource) {
-        CompletableFuture<HttpResponse<byte[]>> exchange = NodeHttp.send(left.next(), "POST", resource, token);
-        return exchange.copy()
+        return NodeHttp.send(left.next(), "POST", resource, token.map(Supplier::get))
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
-                .whenComplete((answer, failure) -> exchange.cancel(true)) // or its socket stays open
                 .thenApply(ClusterReads::entry)
                 .exceptionallyComposeAsync(
                         failure -> left.hasNext() ? ask(left, resource) : CompletableFuture.failedFuture(failure),
                         application);
     }
 
-    private static List<Entry> entry(HttpResponse<byte[]> answer) {
-        if (answer.statusCode() == 200) {
+    private static List<Entry> entry(NodeHttp.Answer answer) {
+        if (answer.status() == 200) {
             return BlockCodec.read(answer.body());
         }
-        ErrorCode code = switch (answer.statusCode()) {
+        ErrorCode code = switch (answer.status()) {
             case 401 -> ErrorCode.UNAUTHENTICATED;
             case 403 -> ErrorCode.FORBIDDEN;
             default -> ErrorCode.NOT_PERSISTED;
         };
-        throw new ProtocolException(code, new String(answer.body(), StandardCharsets.UTF_8).strip());
+        throw new ProtocolException(code, answer.text().strip());
     }
 
     private static ProtocolException why(Throwable failure) {

@@ -2,8 +2,6 @@ package io.topgun.client;
 
 import io.topgun.client.LockAnswer.Kind;
 import java.net.URI;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -23,20 +21,23 @@ final class LockOwner {
     private static final int TRIES = 3;
 
     private static final long PAUSE_MS = 200;
+    private static final long TOKEN_WITHIN_MS = 500;
 
     private final Supplier<List<URI>> nodes;
-    private final Optional<Supplier<String>> token;
+    private final Optional<Supplier<String>> tokens;
     private final String resource;
     private final long leaseMs;
     private Iterator<URI> others = Collections.emptyIterator();
     private URI node;
+    private volatile Optional<String> token = Optional.empty();
+    private CompletableFuture<?> fetching = CompletableFuture.completedFuture(null);
     /** Since the last answer. */
     private int failures;
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first, whenever all of the last ones were asked. */
-    LockOwner(String lock, Supplier<List<URI>> nodes, Optional<Supplier<String>> token, long leaseMs) {
+    LockOwner(String lock, Supplier<List<URI>> nodes, Optional<Supplier<String>> tokens, long leaseMs) {
         this.nodes = nodes;
-        this.token = token;
+        this.tokens = tokens;
         this.leaseMs = leaseMs;
         this.resource = "locks/" + NodeHttp.encoded(lock) + "?owner=" + UUID.randomUUID();
         this.node = next();
@@ -92,21 +93,43 @@ final class LockOwner {
     }
 
     private LockAnswer send(String method, String parameters, long withinMs) throws InterruptedException {
-        CompletableFuture<HttpResponse<byte[]>> response;
+        long startNanos = System.nanoTime();
+        CompletableFuture<NodeHttp.Answer> response;
         try {
+            boolean isFirst = token.isEmpty();
+            fetchToken(Math.min(TOKEN_WITHIN_MS, withinMs / 2));
+            startNanos = isFirst ? System.nanoTime() : startNanos;
             response = NodeHttp.send(node, method, resource + parameters, token);
-        } catch (RuntimeException e) { // whatever the application's throws
-            return LockAnswer.unknown("There is no token: " + e);
+        } catch (ExecutionException | IllegalArgumentException e) { // whatever the application's throws, or gives
+            return LockAnswer.unknown("There is no token: " + e.getMessage());
         }
         try {
-            HttpResponse<byte[]> arrived = response.get(withinMs, TimeUnit.MILLISECONDS);
-            return LockAnswer.of(arrived.statusCode(), new String(arrived.body(), StandardCharsets.UTF_8));
+            long leftMs = withinMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            NodeHttp.Answer arrived = response.get(leftMs, TimeUnit.MILLISECONDS);
+            return LockAnswer.of(arrived.status(), arrived.text());
         } catch (ExecutionException e) {
             return LockAnswer.unknown(node.getAuthority() + ": " + e.getCause());
         } catch (TimeoutException e) {
             return LockAnswer.unknown(node.getAuthority() + " has not answered within " + withinMs + " ms");
         } finally {
             response.cancel(true);
+        }
+    }
+
+    /** The first is waited for. A later one only so long, as the lease runs meanwhile and the one before may still be good. */
+    private void fetchToken(long withinMs) throws InterruptedException, ExecutionException {
+        if (tokens.isEmpty()) {
+            return;
+        }
+        if (fetching.isDone()) {
+            fetching = CompletableFuture.runAsync(
+                    () -> token = tokens.map(Supplier::get),
+                    task -> Locks.thread(task).start());
+        }
+        try {
+            fetching.get(token.isEmpty() ? Long.MAX_VALUE : withinMs, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            // It is for the next request.
         }
     }
 }

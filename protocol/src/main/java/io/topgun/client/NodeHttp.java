@@ -4,11 +4,10 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Plain HTTP to a node, beside its {@code /sync}, and with TLS if that has it. */
 final class NodeHttp {
@@ -16,15 +15,37 @@ final class NodeHttp {
 
     private NodeHttp() {}
 
-    /** Sends a request without a body; throws what the token throws. */
-    static CompletableFuture<HttpResponse<byte[]>> send(
-            URI sync, String method, String resource, Optional<Supplier<String>> token) {
+    /** What a node has answered. */
+    @SuppressWarnings("ArrayRecordComponent") // read once, never compared
+    record Answer(int status, byte[] body) {
+        String text() {
+            return new String(body, StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Sends a request without a body. The exchange ends when its answer is cancelled or times out. */
+    static CompletableFuture<Answer> send(URI sync, String method, String resource, Optional<String> token) {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create(sync.resolve(resource).toString().replaceFirst("^ws", "http")))
                 .version(HttpClient.Version.HTTP_1_1)
                 .method(method, HttpRequest.BodyPublishers.noBody());
-        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret.get()));
-        return CLIENT.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        // The JDK completes its own future on the common pool, which the very work that a lock guards may keep busy.
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        CompletableFuture<?> exchange = CLIENT.sendAsync(
+                request.build(),
+                head -> BodySubscribers.mapping(
+                        BodySubscribers.ofByteArray(), body -> answer.complete(new Answer(head.statusCode(), body))));
+        var unused = exchange.whenComplete((done, failure) -> {
+            if (failure != null) {
+                answer.completeExceptionally(failure);
+            }
+        });
+        var unusedEnd = answer.exceptionally(failure -> {
+            exchange.cancel(true);
+            return null;
+        });
+        return answer;
     }
 
     /** A text as a part of a path or a query. Dots too, as a lock may have the name "..". */

@@ -14,8 +14,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -154,6 +157,42 @@ class FencedLockTest {
         second.awaitRequest("fence=" + hold.fence());
         assertTrue(hold.isHeld());
         hold.close();
+    }
+
+    @Test
+    void shouldBeKeptByTheTokenFromBeforeWhileTheNextDoesNotCome() throws Exception {
+        Semaphore tokens = new Semaphore(1);
+        Supplier<String> slow = () -> {
+            tokens.acquireUninterruptibly();
+            return LockNodes.TOKEN;
+        };
+        Hold hold = acquire(locks(slow, LEASE_MS).get(NAME));
+        first.awaitRequest("fence=" + hold.fence());
+        assertTrue(hold.isHeld());
+        hold.close();
+        assertFalse(nodes.isHeld(NAME));
+        tokens.release();
+    }
+
+    /** As by a parallel stream that runs under the lock. */
+    @Test
+    void shouldBeHadWhileTheCommonPoolIsBusy() throws Exception {
+        acquire(lock).close(); // the pool may get its threads only when it is needed
+        Semaphore work = new Semaphore(0);
+        int tasks = ForkJoinPool.commonPool().getParallelism();
+        CountDownLatch begun = new CountDownLatch(tasks);
+        for (int i = 0; i < tasks; i++) {
+            ForkJoinPool.commonPool().execute(() -> {
+                begun.countDown();
+                work.acquireUninterruptibly();
+            });
+        }
+        try {
+            begun.await();
+            assertTrue(acquire(lock).isHeld());
+        } finally {
+            work.release(tasks);
+        }
     }
 
     @Test
