@@ -13,6 +13,8 @@ export class Addresses {
   /** Since the last that proved good, or since all were tried. */
   readonly #tried: Set<string> = new Set();
   #current: string;
+  #isProven = false;
+  #stays = false;
 
   /** `isPageSecure` is of a page that came over TLS, whose browser allows no socket without. */
   constructor(own: readonly string[], isPageSecure: boolean, random: () => number = Math.random) {
@@ -50,6 +52,9 @@ export class Addresses {
 
   /** Goes on to one that was not tried; if there is none it gives false, and begins with the first again. */
   next(): boolean {
+    const stays = this.#stays;
+    this.#stays = this.#isProven = false;
+    if (stays) return true;
     this.#tried.add(this.#current);
     const all = this.#all;
     const untried = all.find((url) => !this.#tried.has(url));
@@ -61,6 +66,12 @@ export class Addresses {
   /** The current one has proved good, so when it is lost each of the others may be tried at once. */
   settle(): void {
     this.#tried.clear();
+    this.#isProven = true;
+  }
+
+  /** The current one has asked for a new greeting, so it is next if it has proved good: at another node all maps would be compared. */
+  stay(): void {
+    this.#stays = this.#isProven;
   }
 
   get #all(): readonly string[] {

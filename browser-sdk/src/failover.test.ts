@@ -130,6 +130,37 @@ async function pass(ms: number): Promise<void> {
   await new Promise((resolve) => realTimeout(resolve, 5));
 }
 
+describe('a client of several nodes', () => {
+  afterEach(() => vi.useRealTimers());
+
+  it('greets the same one anew that asks for it, but once only', async () => {
+    vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
+    const client = connect({ urls: [there.url] });
+    await liveAt(client, here);
+    await pass(10_000);
+    here.close(1001, 'the token has expired');
+    await until('it has come back', () => here.of('HELLO').length === 2);
+    await liveAt(client, here);
+    expect(there.received).toEqual([]);
+    here.close(1001, 'the token has expired');
+    await liveAt(client, there);
+  });
+
+  it('gives each more time to answer once none has', async () => {
+    vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
+    await there.stop();
+    here.script = (message, self) => {
+      if (message.type !== 'HELLO') return null;
+      const hellos = self.of('HELLO').length;
+      setTimeout(() => hellos === self.of('HELLO').length && self.send(self.welcome()), 4_000);
+      return [];
+    };
+    const { connection } = connect({ urls: [there.url] });
+    for (let step = 0; step < 200 && connection.state !== 'live'; step++) await pass(100);
+    expect(connection.state).toBe('live');
+  });
+});
+
 describe('a client that a node refuses', () => {
   const refuse = (peer: Peer): void => {
     peer.script = (message, self) => {

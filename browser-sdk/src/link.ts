@@ -41,7 +41,8 @@ const PING_AFTER_MS = 15_000;
 const HURRIED_PING_AFTER_MS = 3_000;
 const STABLE_AFTER_MS = 10_000;
 const SUBPROTOCOL = 'topgun.1';
-/** The close code of RFC 6455. */
+/** Close codes of RFC 6455. */
+const GOING_AWAY = 1001;
 const MESSAGE_TOO_BIG = 1009;
 const REFUSALS: { readonly [code: number]: 'UNAUTHENTICATED' | 'VERSION' } = {
   4401: 'UNAUTHENTICATED',
@@ -145,8 +146,9 @@ export class Link {
     return backOffMs(this.#attempt++, Math.random());
   }
 
+  /** Once none has answered so soon it may be the link that is slow. */
   get #connectWithinMs(): number {
-    return this.#addresses.hasUntried ? HOP_AFTER_MS : ANSWER_WITHIN_MS;
+    return this.#addresses.hasUntried && this.#attempt === 0 ? HOP_AFTER_MS : ANSWER_WITHIN_MS;
   }
 
   #openSocket(): void {
@@ -213,6 +215,7 @@ export class Link {
 
   #closed(code: number, reason: string): void {
     const refusal = REFUSALS[code];
+    if (code === GOING_AWAY) this.#addresses.stay();
     if (code === MESSAGE_TOO_BIG) {
       const text = reason || 'too large for the server';
       this.#listener.onError(new TopGunError('VALUE_TOO_LARGE', text));

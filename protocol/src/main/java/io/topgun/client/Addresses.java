@@ -23,6 +23,7 @@ final class Addresses {
     private final Set<URI> tried = new HashSet<>();
 
     private URI current;
+    private boolean isProven;
 
     /** Addresses of {@code /sync}, at least one. */
     Addresses(List<URI> own, Random random) {
@@ -93,6 +94,7 @@ final class Addresses {
 
     /** Goes on to one that was not tried; if there is none it gives false, and begins with the first again. */
     boolean next() {
+        isProven = false;
         tried.add(current);
         Optional<URI> untried =
                 all().stream().filter(uri -> !tried.contains(uri)).findFirst();
@@ -106,6 +108,14 @@ final class Addresses {
     /** The current one has proved good, so when it is lost each of the others may be tried at once. */
     void settle() {
         tried.clear();
+        isProven = true;
+    }
+
+    /** The current one has asked for a new greeting; whether it gets that, once, as it has proved good: at another all maps would be compared. */
+    boolean stay() {
+        boolean stays = isProven;
+        isProven = false;
+        return stays;
     }
 
     private List<URI> all() {

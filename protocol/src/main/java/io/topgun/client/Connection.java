@@ -21,6 +21,8 @@ final class Connection implements WireClient.Listener {
     /** Frames that are not with the operating system yet, beyond which operations wait. */
     private static final int FRAMES_OUT_MAX = 16;
 
+    /** The close code of RFC 6455. */
+    private static final int GOING_AWAY = 1001;
     /** What is no better the next time. */
     private static final Set<ErrorCode> REFUSALS = Set.of(ErrorCode.UNAUTHENTICATED, ErrorCode.VERSION);
 
@@ -63,6 +65,7 @@ final class Connection implements WireClient.Listener {
     private @Nullable WireClient wire;
     private long pingId;
     private boolean silent;
+    private boolean sentAway;
 
     /**
      * Begins without a socket.
@@ -156,6 +159,11 @@ final class Connection implements WireClient.Listener {
         return silent;
     }
 
+    /** Whether the node has ended it in good order, as for a token that has expired. */
+    boolean wasSentAway() {
+        return sentAway;
+    }
+
     @Override
     public void onFrame(List<Message> messages) {
         turns.execute(() -> receive(messages));
@@ -193,6 +201,7 @@ final class Connection implements WireClient.Listener {
             if (state == State.GREETING && refusal.isPresent()) {
                 refuse(refusal.get(), reason);
             } else {
+                sentAway = code == GOING_AWAY;
                 lose("closed with " + code + " " + reason);
             }
         });

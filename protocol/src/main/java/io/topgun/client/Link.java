@@ -40,6 +40,9 @@ final class Link implements Connection.Owner {
     /** What an answer may take: it may be behind a large message on a slow network, and would be next time. */
     private long patienceMs = Heartbeat.ANSWER_WITHIN_MS;
 
+    /** Whether one of the addresses has given no answer since all were tried last. */
+    private boolean wasUnreached;
+
     private int attempt;
     private boolean closed;
 
@@ -54,7 +57,8 @@ final class Link implements Connection.Owner {
     }
 
     private Connection next() {
-        long withinMs = addresses.hasUntried() ? HOP_AFTER_MS : Heartbeat.ANSWER_WITHIN_MS;
+        // Once none has answered so soon it may be the link that is slow.
+        long withinMs = addresses.hasUntried() && attempt == 0 ? HOP_AFTER_MS : Heartbeat.ANSWER_WITHIN_MS;
         return new Connection(this, turns, elapsedMs, withinMs, patienceMs);
     }
 
@@ -135,9 +139,14 @@ final class Link implements Connection.Owner {
         owner.onTime(serverMs, roundTripMs);
     }
 
-    /** Turns to the next address. */
     @Override
     public void onLost(String why) {
+        wasUnreached = true;
+        goOn(why);
+    }
+
+    /** Turns to the next address. */
+    private void goOn(String why) {
         // Once, or a program that waits for its first contact would say nothing.
         boolean isNews = live || (!wasLive && attempt == 0);
         LOG.log(isNews ? Level.INFO : Level.DEBUG, "No connection to {0}: {1}", addresses.current(), why);
@@ -145,8 +154,9 @@ final class Link implements Connection.Owner {
         if (connection.wasSilent()) {
             patienceMs = Math.min(2 * patienceMs, PATIENCE_MS_MAX);
         }
-        long waitMs =
-                addresses.next() ? random.nextInt(HOP_JITTER_MS) : BackOff.retryMs(attempt++, random.nextDouble());
+        boolean hasNext = (connection.wasSentAway() && addresses.stay()) || addresses.next();
+        wasUnreached &= hasNext;
+        long waitMs = hasNext ? random.nextInt(HOP_JITTER_MS) : BackOff.retryMs(attempt++, random.nextDouble());
         turns.later(waitMs, this::open); // first, whatever becomes of the rest
         owner.onLost(why);
     }
@@ -160,10 +170,10 @@ final class Link implements Connection.Owner {
             refusedSinceMs = OptionalLong.of(nowMs);
         }
         refusedMs = nowMs;
-        boolean mayBeTaken = wasLive || addresses.hasUntried();
+        boolean mayBeTaken = wasLive || wasUnreached || addresses.hasUntried();
         if (mayBeTaken && nowMs - refusedSinceMs.getAsLong() < REFUSED_MS_MAX) {
             LOG.log(Level.WARNING, "{0} refuses this client: {1}", addresses.current(), why.getMessage());
-            onLost(why.code().name());
+            goOn(why.code().name());
             return;
         }
         closed = true;

@@ -34,6 +34,18 @@ class AddressesTest {
     }
 
     @Test
+    void shouldStayOnceAtOneThatHasProvedGood() {
+        Addresses addresses = new Addresses(List.of(OWN, TOLD), new Random(1));
+        assertFalse(addresses.stay());
+        addresses.settle();
+        assertTrue(addresses.stay());
+        assertFalse(addresses.stay());
+        addresses.settle();
+        addresses.next();
+        assertFalse(addresses.stay());
+    }
+
+    @Test
     void shouldTellAllFromTheCurrentOneOn() {
         Addresses addresses = new Addresses(List.of(OWN), new Random(1));
         addresses.tell(List.of("http://a:1", "http://b:1"));

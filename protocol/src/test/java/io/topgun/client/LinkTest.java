@@ -64,6 +64,17 @@ class LinkTest {
         assertRefused(write);
     }
 
+    @Test
+    void shouldTryOnWhenOneNodeRefusesAndAnotherCannotBeReached() {
+        CompletableFuture<Level> write = map.set("a", 1);
+        link.onLost("down");
+        link.onRefused(refusal);
+        assertWaiting(write);
+        link.onRefused(refusal);
+        link.onRefused(refusal);
+        assertRefused(write);
+    }
+
     private void assertRefused(CompletableFuture<Level> write) {
         ExecutionException failure = assertThrows(ExecutionException.class, () -> write.get(10, TimeUnit.SECONDS));
         assertEquals(refusal, assertInstanceOf(ProtocolException.class, failure.getCause()));
