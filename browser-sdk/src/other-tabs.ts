@@ -1,3 +1,4 @@
+import { Bases } from './bases.ts';
 import type { HybridClock } from './clock.ts';
 import type { Limits } from './limits.ts';
 import type { PendingOp } from './outbox.ts';
@@ -33,6 +34,7 @@ export interface OtherTabsSettings {
  * gone it stays until somebody has taken it over and tells what became of it.
  */
 export class OtherTabs {
+  readonly bases: Bases = new Bases();
   readonly #settings: OtherTabsSettings;
   /** What the others know of this one. */
   readonly #told: Map<string, PendingOp> = new Map();
@@ -107,6 +109,7 @@ export class OtherTabs {
     if ('ok' in op) return;
     this.#drop(stored, false);
     this.#shown.set(key, op);
+    this.bases.add(op);
     // What is written here over it comes behind it, unless that is from a future that no server takes.
     if (op.stamp.ms <= clock.nowMs() + limits().clockAheadMsMax) clock.resume(op.stamp.ms);
     for (const replica of replicasOf(op.map)) replica.addPending(op.key, op);
@@ -117,6 +120,7 @@ export class OtherTabs {
     const op = this.#shown.get(key);
     if (op === undefined) return;
     this.#shown.delete(key);
+    this.bases.remove(op);
     const partition = partitionOf(op.key);
     for (const replica of this.#settings.replicasOf(op.map)) {
       const wasDirty = replica.dirty.has(partition);

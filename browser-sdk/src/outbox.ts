@@ -22,6 +22,8 @@ export interface PendingOp extends Omit<NewOp, 'cell' | 'stamp'> {
   backsOff: boolean;
   /** It was sent, or may have been before it was taken over, and the server has not said that it did not take it. */
   mayBeTaken: boolean;
+  /** It was sent while the object that it updates was still on its way. */
+  mayBeEarly?: boolean;
   attempts: number;
   /** The server has it at the level wanted, and no slice that is stored. */
   isDone: boolean;

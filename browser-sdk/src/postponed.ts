@@ -25,21 +25,15 @@ export class Postponed {
     this.#flush = flush;
   }
 
-  backOff(op: PendingOp): void {
-    this.#outbox.hold(op, 'postponed');
-    op.backsOff = false;
-    // It may have been stamped again, and sent, since.
-    this.#readyIn(backOffMs(op.attempts++, Math.random()), 'postponed', [op]);
+  /** Has what one acknowledgement did not take sent again: together, or a node that asks for relief would get a frame for each. */
+  backOff(ops: readonly PendingOp[]): void {
+    for (const op of ops) op.backsOff = false;
+    this.#wait(ops, 'postponed', backOffMs);
   }
 
   /** Has what one acknowledgement took below the level wanted sent again, to learn whether that is reached now. */
   repeat(ops: readonly PendingOp[]): void {
-    let attempt = 0;
-    for (const op of ops) {
-      this.#outbox.hold(op, 'accepted');
-      attempt = Math.max(attempt, op.attempts++);
-    }
-    if (ops.length > 0) this.#readyIn(repeatMs(attempt, Math.random()), 'accepted', ops);
+    this.#wait(ops, 'accepted', repeatMs);
   }
 
   /** Keeps back what was counted until nothing else of its share is on its way. */
@@ -52,19 +46,29 @@ export class Postponed {
   release(): void {
     if (this.#held.size === 0) return;
     const coming = sharesOf(this.#outbox.all(), (op) => op.mayBeTaken && op.state !== 'accepted');
-    for (const op of this.#held) {
-      if (op.state === 'postponed' && coming.has(nameOf(op.stamp))) continue;
-      this.#held.delete(op);
-      if (op.state === 'postponed') this.backOff(op);
-    }
+    const free = [...this.#held].filter(
+      (op) => op.state !== 'postponed' || !coming.has(nameOf(op.stamp)),
+    );
+    for (const op of free) this.#held.delete(op);
+    this.backOff(free.filter((op) => op.state === 'postponed'));
   }
 
-  #readyIn(ms: number, state: PendingOp['state'], ops: readonly PendingOp[]): void {
-    const timer = setTimeout(() => {
-      this.#timers.delete(timer);
-      for (const op of ops) if (op.state === state) this.#outbox.ready(op);
-      this.#flush();
-    }, ms);
+  #wait(ops: readonly PendingOp[], state: 'postponed' | 'accepted', ms: typeof repeatMs): void {
+    if (ops.length === 0) return;
+    let attempt = 0;
+    for (const op of ops) {
+      this.#outbox.hold(op, state);
+      attempt = Math.max(attempt, op.attempts++);
+    }
+    const timer = setTimeout(
+      () => {
+        this.#timers.delete(timer);
+        // One may have been stamped again, and sent, since.
+        for (const op of ops) if (op.state === state) this.#outbox.ready(op);
+        this.#flush();
+      },
+      ms(attempt, Math.random()),
+    );
     this.#timers.add(timer);
   }
 

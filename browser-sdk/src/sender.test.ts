@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Bench, NOW, settle, tagsOf } from '../test/support/sender-bench.ts';
 import type { Cell } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
-import { setDelta } from './delta.ts';
+import { setDelta, updateDelta } from './delta.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -10,6 +10,7 @@ import { orCell } from './or-cell.ts';
 import { repeatMs } from './postponed.ts';
 import { compareStamps, type Stamp } from './stamp.ts';
 import type { StoredOp } from './store.ts';
+import { pendingOf } from './stored-op.ts';
 import type { Value } from './value.ts';
 import { valueCell } from './value-cell.ts';
 
@@ -234,5 +235,64 @@ describe('an acknowledgement', () => {
     const runs = [2, Number.MAX_SAFE_INTEGER - 2];
     bench.sender.onAck({ type: 'ACK', level: 2, runs, rejections: [], serverMs: NOW });
     expect(bench.settled).toEqual([2]);
+  });
+});
+
+describe('what a node does not take for now', () => {
+  it('is sent again in one frame, in its order', async () => {
+    vi.mocked(Math.random).mockRestore();
+    const bench = new Bench(new MemoryStore());
+    const keys = Array.from({ length: 100 }, (_, i) => `k${i}`);
+    for (const key of keys) bench.write(key);
+    await settle();
+    await bench.live();
+    await bench.refuseSent('OVERLOADED', NOW);
+    expect([bench.frames, bench.sentKeys]).toEqual([2, keys]);
+  });
+});
+
+describe('an update that is forbidden', () => {
+  const at = (ms: number): Stamp => ({ ms, counter: 0, writer: 'gone' });
+  const object = stored(
+    1,
+    'a',
+    setDelta({ owner: 'ada' }, at(NOW - HOUR), FOREVER, DEFAULT_LIMITS),
+  );
+  const update = {
+    ...stored(1, 'a', updateDelta({ text: 'later' }, at(NOW), DEFAULT_LIMITS)),
+    writer: 'early',
+  };
+
+  it('is sent again if it has overtaken its object, though that is taken before the refusal comes', async () => {
+    const store = new MemoryStore();
+    await store.append([object, update]);
+    const bench = new Bench(store);
+    await bench.sender.adopt(store, 'early');
+    await bench.sender.adopt(store, 'gone');
+    await bench.live();
+    const early = bench.sent.splice(0, 1);
+    bench.accept(2);
+    bench.sent.push(...early);
+    await bench.refuseSent('FORBIDDEN', NOW);
+    expect([bench.rejected, bench.sent]).toEqual([[], early]);
+    await bench.refuseSent('FORBIDDEN', NOW);
+    expect(bench.rejected).toEqual(['a FORBIDDEN']);
+  });
+
+  it('is sent again for as long as another tab has its object', async () => {
+    const store = new MemoryStore();
+    await store.append([update]);
+    const bench = new Bench(store);
+    const shown = pendingOf(object, 0);
+    if ('ok' in shown) throw new Error(shown.text);
+    await bench.live();
+    await bench.sender.adopt(store, 'early');
+    bench.otherTabs.add(shown);
+    await bench.refuseSent('FORBIDDEN', NOW);
+    expect(bench.sentKeys).toEqual(['a']);
+    bench.otherTabs.remove(shown);
+    await bench.refuseSent('FORBIDDEN', NOW);
+    await bench.refuseSent('FORBIDDEN', NOW);
+    expect(bench.rejected).toEqual(['a FORBIDDEN']);
   });
 });

@@ -1,4 +1,5 @@
 import type { AckLevel, OutboxItem, Rejection, ServerResult, Write } from './api.ts';
+import { Bases, entryOf } from './bases.ts';
 import { blockOf } from './block-codec.ts';
 import { lifeOf, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
@@ -42,6 +43,7 @@ export class Sender {
   readonly #saver: Saver;
   /** What this page has written last of each entry and is not confirmed, by map and key: what comes next may take its place. */
   readonly #last: Map<string, PendingOp> = new Map();
+  readonly #bases: Bases = new Bases();
   /** Entries that this connection has no right to write, by map and key: when they are read they are not touched. */
   readonly #readOnly: Set<string> = new Set();
   readonly #postponed: Postponed = new Postponed(this.outbox, () => this.flush());
@@ -150,14 +152,15 @@ export class Sender {
   onAck(ack: Ack): void {
     const accepted = this.outbox.inFlightIn(ack.runs);
     this.#accepted([...accepted, ...contained(accepted, this.outbox.all())], ack.level);
+    const untaken: PendingOp[] = [];
     const fromFuture: PendingOp[] = [];
     const refused: Map<PendingOp, Rejection> = new Map();
     for (const { opId, code, text } of ack.rejections) {
       const op = this.outbox.get(opId);
       if (op?.state !== 'in-flight') continue;
       op.mayBeTaken = code === 'NOT_PERSISTED' || code === 'OVERLOADED';
-      if (op.mayBeTaken) {
-        this.#postponed.backOff(op);
+      if (op.mayBeTaken || (code === 'FORBIDDEN' && (op.mayBeEarly || this.#isEarly(op)))) {
+        untaken.push(op);
       } else if (code === 'FUTURE_STAMP') {
         this.outbox.hold(op, 'postponed');
         fromFuture.push(op);
@@ -165,6 +168,7 @@ export class Sender {
         refused.set(op, { ok: false, code, text });
       }
     }
+    this.#postponed.backOff(untaken);
     if (refused.size > 0) this.#refuse(refused);
     if (fromFuture.length > 0) this.#correct(fromFuture, ack.serverMs);
     this.#postponed.release();
@@ -180,6 +184,7 @@ export class Sender {
     while (this.outbox.inFlightBytes < IN_FLIGHT_BYTES) {
       const batch = this.outbox.nextBatch({ opsMax, bytesMax });
       if (batch.length === 0) break;
+      for (const op of batch) op.mayBeEarly = this.#isEarly(op);
       const runs = runsOf(batch.map((op) => op.id));
       this.#settings.send([{ type: 'OPS', level: this.#level, runs, block: blockOf(batch) }]);
       this.#settings.changed();
@@ -216,8 +221,13 @@ export class Sender {
     return this.#saver.saveNow();
   }
 
+  #isEarly(op: PendingOp): boolean {
+    return this.#bases.precede(op) || this.#settings.otherTabs.bases.precede(op);
+  }
+
   #take(op: PendingOp): void {
     this.outbox.add(op);
+    this.#bases.add(op);
     for (const replica of this.#settings.replicasOf(op.map)) replica.addPending(op.key, op);
     this.#settings.changed();
   }
@@ -237,11 +247,8 @@ export class Sender {
       otherTabs.tell(kept);
       for (const op of kept) if (!op.isQuiet && !op.isAdopted) this.#replaceBy(op);
     } else for (const op of ops) otherTabs.settle(op, false);
-    for (const op of ops) {
-      if (op.state !== 'saving') continue;
-      if (op.backsOff) this.#postponed.backOff(op);
-      else this.outbox.ready(op);
-    }
+    this.#postponed.backOff(ops.filter((op) => op.state === 'saving' && op.backsOff));
+    for (const op of ops) if (op.state === 'saving') this.outbox.ready(op);
     this.flush();
   }
 
@@ -308,6 +315,7 @@ export class Sender {
   #drop(op: PendingOp, isConfirmed: boolean): void {
     this.outbox.remove(op);
     this.#last.delete(entryOf(op));
+    this.#bases.remove(op);
     const replicas = this.#settings.replicasOf(op.map);
     for (const replica of replicas) replica.removePending(op.key, op, isConfirmed);
     this.#settings.otherTabs.settle(op, isConfirmed);
@@ -326,8 +334,8 @@ export class Sender {
     for (const op of refused) {
       if (op.state === 'saving') op.backsOff = true;
       else if (op.by !== 0) this.#postponed.hold(op);
-      else this.#postponed.backOff(op);
     }
+    this.#postponed.backOff(refused.filter((op) => op.state !== 'saving' && op.by === 0));
   }
 
   /** Stamps again what would be refused as from the future, and stores it before it is sent. */
@@ -351,10 +359,6 @@ export class Sender {
       for (const replica of this.#settings.replicasOf(map)) replica.refresh(key);
     }
   }
-}
-
-function entryOf({ map, key }: PendingOp): string {
-  return `${map} ${key}`;
 }
 
 function tooLarge(bytesMax: number): Rejection {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { vi } from 'vitest';
+import { Bases } from '../../src/bases.ts';
 import type { Entry } from '../../src/block-codec.ts';
 import { type Cell, merge } from '../../src/cell.ts';
 import { HybridClock } from '../../src/clock.ts';
@@ -129,7 +130,7 @@ export class CountingBench {
       ack: undefined,
       limits: () => DEFAULT_LIMITS,
       replicasOf: () => [replica],
-      otherTabs: { tell: () => {}, settle: () => {} },
+      otherTabs: { tell: () => {}, settle: () => {}, bases: new Bases() },
       send: (messages) => this.#frames.push(...messages.map(opsOf)),
       settled: ({ writer: of, id }) => {
         void this.#store.commit({ slices: [], settled: [{ writer: of, id }], clockMs: 0 });

@@ -1,4 +1,5 @@
 import { vi } from 'vitest';
+import { Bases } from '../../src/bases.ts';
 import type { Cell } from '../../src/cell.ts';
 import { HybridClock } from '../../src/clock.ts';
 import type { WireCode } from '../../src/error.ts';
@@ -33,6 +34,7 @@ export class Bench {
   readonly settled: number[] = [];
   readonly rejected: string[] = [];
   limits: Limits = DEFAULT_LIMITS;
+  readonly otherTabs: Bases = new Bases();
   readonly sender: Sender;
   readonly replica: Replica = new Replica(
     'm',
@@ -49,7 +51,7 @@ export class Bench {
       ack,
       limits: () => this.limits,
       replicasOf: () => [this.replica],
-      otherTabs: { tell: () => {}, settle: () => {} },
+      otherTabs: { tell: () => {}, settle: () => {}, bases: this.otherTabs },
       send: (messages) => {
         this.largestFrame = Math.max(this.largestFrame, encodeFrame(messages).length);
         for (const message of messages) {

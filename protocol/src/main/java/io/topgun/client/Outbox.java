@@ -41,6 +41,8 @@ final class Outbox {
     private final List<PendingOp> behind = new ArrayList<>();
 
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::untilMs));
+    private final Bases bases = new Bases();
+
     private long bytes;
     private int inFlight;
     private long nextId;
@@ -64,6 +66,7 @@ final class Outbox {
     void add(PendingOp op) {
         take(bytesOf(op));
         ops.put(op.id, op);
+        bases.add(op);
         unsent.add(op);
     }
 
@@ -104,6 +107,7 @@ final class Outbox {
                     break;
                 }
                 become(op, State.IN_FLIGHT);
+                op.mayBeEarly = bases.precede(op);
                 batch.add(op);
             }
             unsent.remove();
@@ -161,6 +165,7 @@ final class Outbox {
     void remove(PendingOp op) {
         become(op, State.DONE);
         ops.remove(op.id);
+        bases.remove(op);
         bytes -= bytesOf(op);
     }
 

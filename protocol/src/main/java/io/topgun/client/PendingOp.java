@@ -50,6 +50,8 @@ final class PendingOp implements Replica.Delta {
     State state = State.UNSENT;
     Taken taken = Taken.NO;
     int attempts;
+    /** It was sent while the object that it updates was still on its way. */
+    boolean mayBeEarly;
     /** Those that it goes on from: it waits until it is known what became of them. */
     private List<PendingOp> front;
     /** The one in front if this has all that it has. */

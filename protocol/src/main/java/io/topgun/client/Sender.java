@@ -212,6 +212,8 @@ final class Sender {
                     default -> {
                         if (rejection.code() == ErrorCode.KIND_MISMATCH && op.canBeValue()) {
                             asValues.add(op);
+                        } else if (rejection.code() == ErrorCode.FORBIDDEN && op.mayBeEarly) {
+                            untaken.add(op);
                         } else {
                             refused.put(op, refusal(op, rejection));
                         }
@@ -221,7 +223,9 @@ final class Sender {
         }
         refuse(refused);
         sendAsValues(asValues);
-        backOff(untaken, nowMs);
+        if (!untaken.isEmpty()) { // together, so that they keep their order
+            outbox.hold(untaken, State.POSTPONED, nowMs + BackOff.retryMs(attempt(untaken), random.nextDouble()));
+        }
         if (!future.isEmpty()) {
             future.forEach(PendingOp::withdraw);
             refresh(future);
@@ -231,10 +235,9 @@ final class Sender {
         outbox.goOn();
     }
 
-    private void backOff(List<PendingOp> untaken, long nowMs) {
-        for (PendingOp op : untaken) {
-            outbox.hold(List.of(op), State.POSTPONED, nowMs + BackOff.retryMs(op.attempts++, random.nextDouble()));
-        }
+    /** Counts one more for each; gives the most that one had. */
+    private static int attempt(List<PendingOp> ops) {
+        return ops.stream().mapToInt(op -> op.attempts++).max().orElse(0);
     }
 
     private void accept(List<PendingOp> taken, Level reached, long nowMs) {
@@ -248,8 +251,7 @@ final class Sender {
         if (reached.compareTo(level) >= 0) {
             ops.forEach(op -> confirm(op, reached));
         } else if (canReachLevel() && !ops.isEmpty()) {
-            int attempt = ops.stream().mapToInt(op -> op.attempts++).max().orElse(0);
-            outbox.hold(ops, State.ACCEPTED, nowMs + BackOff.repeatMs(attempt, random.nextDouble()));
+            outbox.hold(ops, State.ACCEPTED, nowMs + BackOff.repeatMs(attempt(ops), random.nextDouble()));
         } else {
             outbox.hold(ops, State.ACCEPTED);
         }

@@ -97,6 +97,7 @@ class SelectionsTest {
 
         /** The node takes, or refuses, what the client sends. What changes by that is told later. */
         void answer(boolean takes) {
+            sender.wake(nowMs + 60_000); // an update that was refused beside its object is sent again
             sender.nextFrame().map(frame -> ((Message.Ops) frame).ops()).ifPresent(ops -> {
                 List<Run> taken = takes ? Run.of(ops.stream().mapToLong(Op::id).toArray()) : List.of();
                 List<Rejection> refused = takes

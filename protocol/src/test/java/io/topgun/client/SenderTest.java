@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SenderTest {
@@ -110,6 +111,36 @@ class SenderTest {
         assertEquals(
                 ErrorCode.STALE,
                 assertInstanceOf(ProtocolException.class, refused.getCause()).code());
+    }
+
+    private CompletableFuture<Level> update(String key) {
+        return sender.submit(replica, key, codec.update(Map.of("text", "later"), Limits.defaults()));
+    }
+
+    @Test
+    void shouldSendAgainAnUpdateThatIsForbiddenAsItHasOvertakenItsObject() {
+        goLive(Level.PERSISTED);
+        write("a", Map.of("owner", "ada"));
+        reject(ErrorCode.OVERLOADED, nextOps());
+        CompletableFuture<Level> update = update("a");
+        List<Op> early = nextOps();
+        sender.wake(DAY_MS);
+        accept(Level.PERSISTED, nextOps(), 0);
+        reject(ErrorCode.FORBIDDEN, early);
+        assertFalse(update.isDone());
+        sender.wake(DAY_MS);
+        reject(ErrorCode.FORBIDDEN, nextOps());
+        assertTrue(update.isCompletedExceptionally());
+    }
+
+    @Test
+    void shouldSendAgainInOrderWhatWasNotTaken() {
+        goLive(Level.PERSISTED);
+        IntStream.range(0, 20).forEach(i -> write("k" + i, i));
+        List<Op> ops = nextOps();
+        reject(ErrorCode.OVERLOADED, ops);
+        sender.wake(DAY_MS);
+        assertEquals(ops, nextOps());
     }
 
     @Test

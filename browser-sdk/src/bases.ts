@@ -1,0 +1,28 @@
+import type { PendingOp } from './outbox.ts';
+
+/**
+ * Whole objects that are on their way. An update may overtake its object, behind a back-off or a reload or from another tab; who has
+ * rights to single entries only is refused it then, as nothing tells whose entry it is.
+ */
+export class Bases {
+  readonly #last: Map<string, PendingOp> = new Map();
+
+  add(op: PendingOp): void {
+    if (op.cell.kind === 'fields' && op.cell.base) this.#last.set(entryOf(op), op);
+  }
+
+  remove(op: PendingOp): void {
+    if (this.#last.size > 0 && this.#last.get(entryOf(op)) === op) this.#last.delete(entryOf(op));
+  }
+
+  /** Whether an operation is an update of an object that the server is not known to have. */
+  precede(op: PendingOp): boolean {
+    if (op.cell.kind !== 'fields' || op.cell.base) return false;
+    const base = this.#last.get(entryOf(op));
+    return base !== undefined && base.state !== 'accepted';
+  }
+}
+
+export function entryOf({ map, key }: PendingOp): string {
+  return `${map} ${key}`;
+}

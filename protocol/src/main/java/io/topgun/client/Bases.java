@@ -1,0 +1,31 @@
+package io.topgun.client;
+
+import io.topgun.client.PendingOp.State;
+import io.topgun.client.Touches.Entry;
+import io.topgun.crdt.FieldsCell;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Whole objects that are on their way. An update may overtake its object, behind a back-off or on the way to another node; who has rights
+ * to single entries only is refused it then, as nothing tells whose entry it is.
+ */
+final class Bases {
+    private final Map<Entry, PendingOp> last = new HashMap<>();
+
+    void add(PendingOp op) {
+        if (op.cell() instanceof FieldsCell fields && fields.hasBase()) {
+            last.put(Entry.of(op), op);
+        }
+    }
+
+    void remove(PendingOp op) {
+        last.remove(Entry.of(op), op);
+    }
+
+    /** Whether an operation is an update of an object that the server is not known to have. */
+    boolean precede(PendingOp op) {
+        PendingOp base = op.cell() instanceof FieldsCell fields && !fields.hasBase() ? last.get(Entry.of(op)) : null;
+        return base != null && base.state != State.ACCEPTED;
+    }
+}
