@@ -301,6 +301,7 @@ final class Group {
     }
 
     private void adjust(Raft here) throws IOException {
+        here.giveWayIfStuck();
         if (!here.isLeader() || !here.standing().hasDecided()) {
             return;
         }

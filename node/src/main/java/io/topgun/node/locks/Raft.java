@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -41,9 +42,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This node's part in the group whose voters agree on one order of requests: a server of Apache Ratis with a {@link LockMachine}. */
 final class Raft implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Raft.class);
     /**
      * One that is away is asked again so often: later than a quarter of the time without a word, or Ratis sends it entries at once, and its
      * appender ends where what lies before them is gone ({@link RaftPost#proven}).
@@ -51,6 +55,8 @@ final class Raft implements AutoCloseable {
     static final TimeDuration ASK_AGAIN = TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
 
     private static final long HAND_ON_WITHIN_MS = 2_000;
+    /** Each takes a thread, and a leader asks again and again while the disk here hangs. */
+    private static final int ANSWERING_MAX = 16;
     /** A remote message has to hold it. */
     private static final SizeInBytes MESSAGE = SizeInBytes.valueOf("64KB");
 
@@ -62,6 +68,8 @@ final class Raft implements AutoCloseable {
     private final LockMachine machine;
     private final ClientId client = ClientId.randomId();
     private final TimeDuration changeWithin;
+    private final Semaphore answering = new Semaphore(ANSWERING_MAX);
+    private final Unflushed unflushed = new Unflushed();
     private volatile boolean isToBeginAgain;
 
     /**
@@ -190,7 +198,15 @@ final class Raft implements AutoCloseable {
 
     /** What this server answers to another one. */
     byte[] answer(RaftPost.Kind kind, byte[] request) throws IOException {
-        byte[] reply = RaftPost.answer(server, kind, request);
+        if (!answering.tryAcquire()) {
+            throw new IOException("Earlier questions still wait for the disk");
+        }
+        byte[] reply;
+        try {
+            reply = RaftPost.answer(server, kind, request);
+        } finally {
+            answering.release();
+        }
         if (hasForeign()) {
             endDivision();
         }
@@ -269,6 +285,18 @@ final class Raft implements AutoCloseable {
                 stepDown();
             }
             return false;
+        }
+    }
+
+    /**
+     * Has others lead if the log does not get to the disk here; to be called about once a second. Ratis decides nothing that its leader has
+     * not flushed, and the heartbeats go on.
+     */
+    void giveWayIfStuck() throws IOException {
+        RaftLog log = division().getRaftLog();
+        if (isLeader() && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex()) && voters().size() > 2) {
+            LOG.warn("Others are to decide about locks: the disk does not answer in time");
+            stepDown();
         }
     }
 
