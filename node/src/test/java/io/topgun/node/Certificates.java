@@ -9,6 +9,7 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Certificates for nodes, made by the JDK's own tool. */
 public final class Certificates {
@@ -17,10 +18,11 @@ public final class Certificates {
     private Certificates() {}
 
     /** Makes an authority and a certificate of it, and writes them and the key as a Kubernetes secret for TLS has them. */
-    public static void write(Path dir) throws IOException, GeneralSecurityException {
+    public static void write(Path dir, String... extensions) throws IOException, GeneralSecurityException {
         Path store = dir.resolve("keys.jks");
         make(store, "ca", "-ext", "bc:c");
-        make(store, "node", "-signer", "ca");
+        Stream<String> more = Stream.of(extensions).flatMap(extension -> Stream.of("-ext", extension));
+        make(store, "node", Stream.concat(Stream.of("-signer", "ca"), more).toArray(String[]::new));
         KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         writePem(dir.resolve("ca.crt"), "CERTIFICATE", keys.getCertificate("ca").getEncoded());
         writePem(

@@ -9,12 +9,18 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.time.Instant;
+import java.util.List;
 import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
 import org.apache.pekko.pki.pem.PEMDecoder;
 import org.apache.pekko.pki.pem.PEMLoadingException;
 
 /** The files with which nodes know each other. Pekko reads them at the first connection: too late to tell the operator. */
 public final class TlsFiles {
+    /** Extended key usages, by RFC 5280, 4.2.1.12. */
+    private static final List<String> SERVER_AND_CLIENT = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
+
+    private static final String ANY_USAGE = "2.5.29.37.0";
+
     private TlsFiles() {}
 
     /**
@@ -28,6 +34,10 @@ public final class TlsFiles {
             X509Certificate own = certificate(dir.resolve("tls.crt"));
             own.checkValidity();
             own.verify(authority.getPublicKey());
+            List<String> usages = own.getExtendedKeyUsage();
+            if (usages != null && !usages.contains(ANY_USAGE) && !usages.containsAll(SERVER_AND_CLIENT)) {
+                throw new GeneralSecurityException("tls.crt is not for both serverAuth and clientAuth");
+            }
             String key = Files.readString(dir.resolve("tls.key"));
             if (!(DERPrivateKeyLoader.load(PEMDecoder.decode(key)) instanceof RSAKey secret)
                     || !(own.getPublicKey() instanceof RSAKey told)

@@ -16,7 +16,7 @@ class NodeKeysTest {
 
     @Test
     void shouldGoOnWithTheKeysFromBeforeWhenTheRenewedAreNoGood(@TempDir Path dir) throws Exception {
-        Certificates.write(dir);
+        Certificates.write(dir, "eku=serverAuth,clientAuth");
         NodeKeys keys = new NodeKeys(ConfigFactory.load(
                         ConfigFactory.parseString("secret-mount-point = \"" + dir + "\", ssl-context-cache-ttl = 0s")
                                 .atPath(SECTION))
@@ -28,6 +28,11 @@ class NodeKeysTest {
         assertSame(before, keys.current());
         keys.createServerSSLEngine("127.0.0.1", 1).beginHandshake();
         Files.write(key, renewed);
-        assertNotSame(before, keys.current());
+        SSLEngineProvider after = keys.current();
+        assertNotSame(before, after);
+
+        Files.delete(dir.resolve("keys.jks"));
+        Certificates.write(dir, "eku=serverAuth");
+        assertSame(after, keys.current());
     }
 }
