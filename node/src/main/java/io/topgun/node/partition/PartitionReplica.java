@@ -355,7 +355,8 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         unpublished = state.seq() == publishedSeq ? List.of() : unpublished;
         // What is left was kept. Nobody was told, and the next change's position would skip it.
         publish(state);
-        timers.startTimerWithFixedDelay(new FrontierTick(), settings.frontierEvery());
+        timers.startTimerWithFixedDelay(
+                new FrontierTick(), settings.firstFrontierLook(partition), settings.frontierEvery());
         lookLater();
         presence.enter();
         replicator.recovered(state, presence::tell);

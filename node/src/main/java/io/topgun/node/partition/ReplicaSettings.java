@@ -50,6 +50,14 @@ public record ReplicaSettings(
         return spread(snapshotEveryBytes, partition);
     }
 
+    /**
+     * How long behind its recovery a replica first looks at the frontier. Each that moves it copies all its unsaved rows for a snapshot,
+     * and it moves at the same time for all: so they take turns over one period.
+     */
+    Duration firstFrontierLook(int partition) {
+        return frontierEvery.plus(frontierEvery.multipliedBy(partition).dividedBy(Partitions.COUNT));
+    }
+
     private static long spread(long every, int partition) {
         return Math.max(1, every / 2 + every * partition / Partitions.COUNT);
     }

@@ -58,6 +58,13 @@ class ReplicaSettingsTest {
         assertEquals(1, retaining(Duration.ofDays(30)).snapshotEveryEvents(0), "always after some event");
     }
 
+    @Test
+    void shouldHaveThePartitionsLookAtTheFrontierOneAfterAnother() {
+        ReplicaSettings settings = retaining(Duration.ofDays(30));
+        assertEquals(60, settings.firstFrontierLook(0).toMinutes());
+        assertEquals(119, settings.firstFrontierLook(Partitions.COUNT - 1).toMinutes());
+    }
+
     /** What many ask at the same moment goes in one parcel. */
     @Test
     void shouldHaveTheReplicasLookInFewGroups() {
