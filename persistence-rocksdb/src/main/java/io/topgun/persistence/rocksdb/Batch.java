@@ -8,9 +8,12 @@ import org.rocksdb.WriteBatch;
 
 /** The rows of one commit, written all together or not at all. */
 final class Batch implements AutoCloseable {
+    /** A batch that is cleared keeps its native buffer, and one snapshot may be most of a partition. */
+    private static final long KEPT_BYTES_MAX = 16 << 20;
+
     private final Map<Column, ColumnFamilyHandle> families;
     private final Reader reader;
-    private final WriteBatch rows = new WriteBatch();
+    private WriteBatch rows = new WriteBatch();
 
     Batch(Map<Column, ColumnFamilyHandle> families, Reader reader) {
         this.families = families;
@@ -40,7 +43,12 @@ final class Batch implements AutoCloseable {
     }
 
     void clear() {
-        rows.clear();
+        if (rows.getDataSize() > KEPT_BYTES_MAX) {
+            rows.close();
+            rows = new WriteBatch();
+        } else {
+            rows.clear();
+        }
     }
 
     private ColumnFamilyHandle family(Column column) {
