@@ -1,12 +1,15 @@
 package io.topgun.client;
 
 import java.lang.System.Logger.Level;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +25,10 @@ final class ApplicationThreads implements Executor {
     private static final long FREE_WITHIN_MS = 10;
     private static final long AGAIN_AFTER_MS = 1_000;
 
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isCalled = new AtomicBoolean();
     private final ThreadPoolExecutor many;
-    /** To wake a thread takes tens of µs: too long for a turn that settles thousands of writes. */
+    /** To wake a thread takes tens of µs: too long for a turn, and to begin one may have to wait. */
     private final Executor waker;
 
     ApplicationThreads(@Nullable ClassLoader loader) {
@@ -48,7 +53,25 @@ final class ApplicationThreads implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        waker.execute(() -> start(task));
+        tasks.add(task);
+        callOneMore();
+    }
+
+    /** For as long as a task waits one more thread is on its way, as those at work may all come to wait for it. */
+    private void callOneMore() {
+        if (!tasks.isEmpty() && isCalled.compareAndSet(false, true)) {
+            waker.execute(() -> start(this::work));
+        }
+    }
+
+    /** Task after task: a thread that was woken for each would fall behind an application that counts in a loop. */
+    private void work() {
+        isCalled.set(false);
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            callOneMore();
+            task.run();
+            var unused = Thread.interrupted(); // meant for that task
+        }
     }
 
     private void start(Runnable task) {
