@@ -54,6 +54,12 @@ public record ClusterSettings(
         }
     }
 
+    /** Whether this is the first of the seeds, and others find it through a name service. */
+    boolean isFirstSeedByName() {
+        boolean isName = !host.equals("localhost") && !host.matches("[0-9.]+|.*:.*");
+        return isName && seeds.indexOf(host + ":" + port) == 0;
+    }
+
     static ClusterSettings of(Config cluster) {
         return new ClusterSettings(
                 cluster.getString("name"),

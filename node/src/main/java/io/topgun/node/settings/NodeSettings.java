@@ -39,6 +39,7 @@ public record NodeSettings(
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*A-Z]+");
 
     private static final int TOKEN_LENGTH_MIN = 12;
+    private static final String SEED_TIMEOUT = "pekko.cluster.seed-node-timeout";
 
     /**
      * Reads the reference, the operator's file and the command line, each over the one before.
@@ -56,7 +57,7 @@ public record NodeSettings(
                     .withFallback(reference)
                     .resolve();
             KnownKeys.checkTimes(config, reference.resolve());
-            return of(withTls(config));
+            return of(withTls(given.hasPath(SEED_TIMEOUT) ? config : withPatience(config)));
         } catch (ConfigException | IllegalArgumentException e) {
             throw new SettingsException("Invalid setting: " + e.getMessage());
         }
@@ -70,6 +71,16 @@ public record NodeSettings(
         // Absolute, or what it includes would be looked for nowhere, and left out without a word.
         return ConfigFactory.parseFile(
                 file.toAbsolutePath().toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+    }
+
+    /**
+     * The first seed begins a cluster when the others do not answer. They answer to its name, for which a name service may tell them the
+     * address of its last run for half a minute. Where they say that they are in no cluster either it does not wait.
+     */
+    private static Config withPatience(Config config) {
+        return ClusterSettings.of(config.getConfig("topgun.cluster")).isFirstSeedByName()
+                ? config.withValue(SEED_TIMEOUT, ConfigValueFactory.fromAnyRef("45s"))
+                : config;
     }
 
     /** Pekko has a transport of its own for TLS, which a file of settings cannot choose by another setting. */

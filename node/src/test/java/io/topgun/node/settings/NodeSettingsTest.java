@@ -1,6 +1,7 @@
 package io.topgun.node.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,6 +145,20 @@ class NodeSettingsTest {
         String joining = "topgun.cluster.seeds = [\"192.0.2.1:7270\"]\n";
         assertTrue(refusal(joining).contains("topgun.cluster.host"));
         load(joining + "topgun.cluster { host = 192.0.2.2, network-is-private = true }");
+    }
+
+    @Test
+    void shouldTakeForTheFirstSeedByNameOnlyOneThatIsBoth() {
+        assertTrue(cluster("a.grid", "a.grid:7270", "b.grid:7270").isFirstSeedByName());
+        assertFalse(cluster("b.grid", "a.grid:7270", "b.grid:7270").isFirstSeedByName());
+        for (String host : List.of("10.0.0.1", "[fd00::1]", "localhost")) {
+            assertFalse(cluster(host, host + ":7270", "b.grid:7270").isFirstSeedByName());
+        }
+    }
+
+    private static ClusterSettings cluster(String host, String... seeds) {
+        Duration any = Duration.ofSeconds(1);
+        return new ClusterSettings("grid", host, 7270, List.of(seeds), 3, any, any, any, any);
     }
 
     /** Whoever reaches the proxy reaches the node by loopback. */
