@@ -17,8 +17,8 @@ final class Notices {
     /** The next look could come too late to find that partitions still wait. */
     private static final long LAST_LOOK_MS = 2_000;
 
-    /** The store writes its memory out in tables of some 64 MiB, and puts tables together to greater ones. */
-    private static final long DISK_BYTES_MIN = 256L << 20;
+    /** The store writes its memory out in tables of some 64 MiB, and merges up to 25 at a time, which stay until all is written anew. */
+    private static final long DISK_BYTES_MIN = 2L << 30;
 
     private boolean isReady;
     /** Looks that found it otherwise than was said. */

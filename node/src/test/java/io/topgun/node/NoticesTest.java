@@ -46,15 +46,15 @@ class NoticesTest {
 
     @Test
     void shouldWarnOnceOfADiskThatIsNearlyFull() {
-        for (int mebibytes = 1_000; mebibytes > 0; mebibytes--) {
+        for (int mebibytes = 5_000; mebibytes > 0; mebibytes--) {
             diskFreeBytes = (long) mebibytes << 20;
             look(1, NOT_READY, Awaited.NOBODY);
         }
-        diskFreeBytes = 300L << 20;
+        diskFreeBytes = 3_000L << 20;
         look(1, NOT_READY, Awaited.NOBODY);
         diskFreeBytes = 200L << 20;
         look(1, NOT_READY, Awaited.NOBODY);
-        assertEquals(List.of("WARN The disk has 255 MiB left: once it is full this node takes no writes"), log);
+        assertEquals(List.of("WARN The disk has 2047 MiB left: once it is full this node takes no writes"), log);
     }
 
     @Test

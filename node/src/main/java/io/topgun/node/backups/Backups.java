@@ -27,6 +27,8 @@ public final class Backups {
     /** What is to be left of the disk once the store has written all of itself anew beside the backup: a full disk would end all writing. */
     private static final long SPARE_BYTES = 256L << 20;
 
+    /** Tables that are merged are there twice for a while. */
+    private static final long COMPACTION_BYTES_MAX = 1_600L << 20;
     /** Without a colon, which is something else to rsync and docker. */
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS'Z'").withZone(ZoneOffset.UTC);
@@ -92,7 +94,8 @@ public final class Backups {
             }
         }
         long free = freeBytes.getAsLong();
-        long needed = bytes(store.toFile()) + SPARE_BYTES;
+        long stored = bytes(store.toFile());
+        long needed = stored + Math.min(stored, COMPACTION_BYTES_MAX) + SPARE_BYTES;
         return free < needed
                 ? Optional.of("the disk has " + (free >> 20) + " MiB left, of " + (needed >> 20)
                         + " that store and backup may come to need")
