@@ -19,6 +19,7 @@ import io.topgun.loadtests.faults.Load;
 import io.topgun.loadtests.faults.Namespace;
 import io.topgun.loadtests.memory.MemoryScenario;
 import io.topgun.loadtests.merge.MergeBench;
+import io.topgun.loadtests.peers.HazelcastMember;
 import io.topgun.loadtests.recover.RecoverScenario;
 import io.topgun.loadtests.write.WriteScenarios;
 import java.io.IOException;
@@ -161,6 +162,7 @@ public final class Main {
 
     /** Runs what is asked for. */
     public static void main(String[] args) throws IOException, InterruptedException, MissingPeer {
+        HazelcastMember.prepareClients();
         Request request;
         try {
             request = Request.of(args);
@@ -177,7 +179,7 @@ public final class Main {
             OptionalInt code = Namespace.run(Main.class, List.of(args), System.out);
             code.ifPresent(System::exit);
         }
-        Path data = Files.createTempDirectory("topgun-bench");
+        Path data = Files.createTempDirectory(onDisk(), "topgun-bench");
         int exit = 1; // also if it throws
         try {
             exit = run(request, data);
@@ -189,6 +191,14 @@ public final class Main {
             }
         }
         System.exit(exit);
+    }
+
+    /** Where temporary files are in memory a sync would take no time. */
+    private static Path onDisk() throws IOException {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        return Files.getFileStore(temporary).type().equals("tmpfs")
+                ? NodeProcess.root().resolve("load-tests/target")
+                : temporary;
     }
 
     private static int run(Request request, Path data) throws IOException, InterruptedException, MissingPeer {

@@ -8,11 +8,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Collectors;
 
 /** Hazelcast members on loopback, known to their clients and to one another. */
 public final class HazelcastMember {
+    private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
+
     private HazelcastMember() {}
+
+    /** To be called before this process uses its common pool: with one thread in that, Hazelcast begins a new one for each answer. */
+    public static void prepareClients() {
+        System.setProperty(PARALLELISM, Integer.toString(parallelism()));
+    }
+
+    private static int parallelism() {
+        return Math.max(2, Runtime.getRuntime().availableProcessors() - 1);
+    }
 
     /** Starts one that is alone, without backups. */
     public static Daemon start(Path directory, int port) throws IOException {
@@ -51,13 +63,16 @@ public final class HazelcastMember {
                 directory,
                 Map.of(),
                 Daemon.java(
-                        "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
+                        "-D" + PARALLELISM + "=" + parallelism(),
                         "-Dhazelcast.config=" + config,
                         "com.hazelcast.core.server.HazelcastMemberStarter"));
     }
 
     /** A client of the one at a port. */
     public static HazelcastInstance connect(int port) {
+        if (ForkJoinPool.getCommonPoolParallelism() < 2) {
+            throw new IllegalStateException("The client of Hazelcast would be slowed by a common pool of one thread");
+        }
         ClientConfig config = new ClientConfig();
         config.getNetworkConfig().addAddress("127.0.0.1:" + port);
         config.setProperty("hazelcast.phone.home.enabled", "false");
