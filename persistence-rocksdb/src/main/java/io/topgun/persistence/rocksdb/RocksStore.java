@@ -202,6 +202,12 @@ final class RocksStore implements AutoCloseable {
         return new StoreHealth(failure(), queue.size() + committer.committing());
     }
 
+    /** How often the log was synced, as RocksDB counts it. */
+    long logSyncs() {
+        return read(r ->
+                Long.parseLong(database.db().getMapProperty("rocksdb.dbstats").getOrDefault("db.wal_syncs", "0")));
+    }
+
     private boolean noteBackgroundError() throws RocksDBException {
         boolean isNew = committer.failure().isEmpty() && database.db().getLongProperty("rocksdb.background-errors") > 0;
         if (isNew) {

@@ -38,7 +38,9 @@ class TornLogTest {
         crashed = dir.resolve("crashed");
         try (TestStore store = new TestStore(running)) {
             for (int n = 1; n <= CONFIRMED + 2; n++) {
+                long syncs = store.store().logSyncs();
                 await(store.append("p", n, "e" + n));
+                assertTrue(store.store().logSyncs() > syncs, "confirmed, and not synced");
                 lengths.add(Files.size(StoreFiles.log(running)));
             }
             StoreFiles.copyDatabase(running, crashed);
