@@ -41,6 +41,14 @@ public final class CborWriter {
         size = 0;
     }
 
+    /** As {@link #reset}, and lets go of a buffer that has grown beyond a size. */
+    void reset(int keptBytesMax) {
+        reset();
+        if (buffer.length > keptBytesMax) {
+            buffer = new byte[keptBytesMax];
+        }
+    }
+
     public CborWriter integer(long value) {
         return value >= 0 ? head(0x00, value) : head(0x20, ~value);
     }

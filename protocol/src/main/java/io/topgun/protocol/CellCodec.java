@@ -8,6 +8,9 @@ import io.topgun.crdt.Murmur3;
  * owner uses it at a time.
  */
 public final class CellCodec {
+    /** Each replica has one, and would keep room for the largest cell that it ever had. */
+    private static final int KEPT_BYTES_MAX = 16 << 10;
+
     private final CborWriter out = new CborWriter();
     private final CellWriter writer = new CellWriter(out, CellForm.Canonical.INSTANCE);
 
@@ -17,14 +20,18 @@ public final class CellCodec {
     public byte[] canonical(String key, Cell cell) {
         out.reset();
         writer.write(key, cell);
-        return out.toByteArray();
+        byte[] form = out.toByteArray();
+        out.reset(KEPT_BYTES_MAX);
+        return form;
     }
 
     /** Digest of the cell. */
     public long hash(String key, Cell cell) {
         out.reset();
         writer.write(key, cell);
-        return Murmur3.hash(out.buffer(), 0, out.size());
+        long hash = Murmur3.hash(out.buffer(), 0, out.size());
+        out.reset(KEPT_BYTES_MAX);
+        return hash;
     }
 
     /**

@@ -13,6 +13,9 @@ final class SharedNames {
     private static final int SLOTS = 1 << 12;
     private static final int TEXT_BYTES_MAX = 64;
     private static final int LIST_MAX = 64;
+    /** Anybody who connects can fill it, also with what is refused. */
+    private static final int LIST_CHARS_MAX = 2 << 10;
+
     static final SharedNames INSTANCE = new SharedNames();
 
     private final AtomicReferenceArray<Text> texts = new AtomicReferenceArray<>(SLOTS);
@@ -65,7 +68,7 @@ final class SharedNames {
         }
         String[] list = Arrays.copyOf(names, count);
         checkOrder(list);
-        if (count <= LIST_MAX) {
+        if (count <= LIST_MAX && Arrays.stream(list).mapToInt(String::length).sum() <= LIST_CHARS_MAX) {
             lists.setRelease(slot, list);
         }
         return list;
