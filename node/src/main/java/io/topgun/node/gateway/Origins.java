@@ -2,11 +2,11 @@ package io.topgun.node.gateway;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SequencedSet;
 
 /** Whose pages may connect: those of this cluster's nodes, and those that the operator allows. */
 final class Origins {
@@ -17,8 +17,8 @@ final class Origins {
 
     private final List<String> allowed;
     private final boolean asksForTokens;
-    /** A page whose node is gone goes on at another one, so none is forgotten. */
-    private final Set<String> nodes = ConcurrentHashMap.newKeySet();
+    /** A page whose node is gone goes on at another one, so only the oldest of very many is forgotten. */
+    private final SequencedSet<String> nodes = new LinkedHashSet<>();
 
     Origins(List<String> allowed, boolean asksForTokens) {
         this.allowed = List.copyOf(allowed);
@@ -26,10 +26,15 @@ final class Origins {
     }
 
     /** The cluster has a node at this address. */
-    void add(String url) {
-        if (nodes.size() < NODES_MAX) {
-            nodes.add(authority(url));
+    synchronized void add(String url) {
+        nodes.addLast(authority(url));
+        if (nodes.size() > NODES_MAX) {
+            nodes.removeFirst();
         }
+    }
+
+    private synchronized boolean isNode(String authority) {
+        return nodes.contains(authority);
     }
 
     /** A request without an origin does not come from a page; a page's must be this node's own or allowed. */
@@ -37,7 +42,7 @@ final class Origins {
         Optional<String> origin = Optional.ofNullable(headers.get(HttpHeaderNames.ORIGIN));
         return origin.isEmpty()
                 || allowed.contains(origin.get())
-                || nodes.contains(authority(origin.get()))
+                || isNode(authority(origin.get()))
                 || HOSTS.stream()
                         .map(headers::get)
                         .anyMatch(own -> own != null

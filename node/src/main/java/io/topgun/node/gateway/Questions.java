@@ -77,11 +77,12 @@ final class Questions {
     /** For the rest of partitions that are read; they are asked when the socket has taken what came. */
     private final Queue<Question> held = new ArrayDeque<>(0);
 
-    private long nextTag;
+    private final long firstTag;
+    private int asked;
 
     /** Nothing is asked; the tags begin with this one. */
     Questions(long firstTag) {
-        nextTag = firstTag;
+        this.firstTag = firstTag;
     }
 
     int count() {
@@ -90,7 +91,7 @@ final class Questions {
 
     /** Notes that something is asked; returns its tag. */
     long ask(Question question) {
-        long tag = nextTag++;
+        long tag = firstTag | Integer.toUnsignedLong(asked++); // the upper half says whose it is
         underWay.put(tag, new Asked(question));
         return tag;
     }

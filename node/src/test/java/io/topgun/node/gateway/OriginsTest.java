@@ -8,6 +8,8 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +18,13 @@ class OriginsTest {
 
     private static HttpHeaders headers(String host, String origin) {
         return new DefaultHttpHeaders().add(HttpHeaderNames.HOST, host).add(HttpHeaderNames.ORIGIN, origin);
+    }
+
+    @Test
+    void shouldLetAPageOfANewNodeInHoweverManyThereWere() {
+        IntStream.rangeClosed(0, 2_000).forEach(node -> origins.add("http://node" + node));
+        assertTrue(origins.allow(headers("10.0.0.2:8080", "http://node2000")));
+        assertFalse(origins.allow(headers("10.0.0.2:8080", "http://node0")));
     }
 
     @ParameterizedTest
