@@ -3,18 +3,26 @@ package io.topgun.loadtests;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.topgun.crdt.Partitions;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * What a node says of its cluster.
  *
  * @param members nodes that it reaches and that stay
- * @param leastLive the least number of replicas that a partition has live on nodes that it reaches
+ * @param asked its own address
+ * @param hasFault whether it takes no writes
+ * @param live the partitions that each node which it reaches has live, by its address
  * @param mostHeld the most replicas that one of them has live
  * @param leastHeld the least
  */
-public record Status(int members, int leastLive, int mostHeld, int leastHeld) {
+public record Status(
+        int members, String asked, boolean hasFault, Map<String, BitSet> live, int mostHeld, int leastHeld) {
     /** Of a partition, where there are as many nodes. */
     public static final int REPLICAS = 3;
 
@@ -31,7 +39,28 @@ public record Status(int members, int leastLive, int mostHeld, int leastHeld) {
 
     /** Whether it sees so many nodes, and every partition has all its replicas live. */
     public boolean isWhole(int nodes) {
-        return members == nodes && leastLive == Math.min(REPLICAS, nodes);
+        return members == nodes && leastLive() == Math.min(REPLICAS, nodes);
+    }
+
+    /** The least number of replicas that a partition has live on nodes that it reaches. */
+    public int leastLive() {
+        return leastLive(List.of(this));
+    }
+
+    /** The same by several: each knows best of itself, as what it hears of others may be old. Of one that is silent all are believed. */
+    public static int leastLive(List<Status> told) {
+        Map<String, BitSet> live = new HashMap<>();
+        for (Status status : told) {
+            status.live.forEach((node, partitions) ->
+                    live.computeIfAbsent(node, first -> new BitSet()).or(partitions));
+        }
+        told.forEach(status -> live.put(status.asked, status.live.getOrDefault(status.asked, new BitSet())));
+        return IntStream.range(0, Partitions.COUNT)
+                .map(partition -> (int) live.values().stream()
+                        .filter(held -> held.get(partition))
+                        .count())
+                .min()
+                .orElseThrow();
     }
 
     private static Status of(JsonNode status) {
@@ -47,15 +76,25 @@ public record Status(int members, int leastLive, int mostHeld, int leastHeld) {
                 leastHeld = Math.min(leastHeld, node.path("live").asInt());
             }
         }
-        int leastLive = Integer.MAX_VALUE;
-        for (JsonNode partition : status.path("partitions")) {
-            int live = 0;
-            for (JsonNode node : partition.path("live")) {
-                live += nodes.get(node.asInt()).path("reachable").asBoolean() ? 1 : 0;
+        String asked = status.path("asked").asText();
+        boolean hasFault = nodes.stream()
+                .anyMatch(node -> node.path("address").asText().equals(asked)
+                        && !node.path("fault").asText().isEmpty());
+        return new Status(members, asked, hasFault, live(nodes, status.path("partitions")), mostHeld, leastHeld);
+    }
+
+    private static Map<String, BitSet> live(List<JsonNode> nodes, JsonNode partitions) {
+        Map<String, BitSet> live = new HashMap<>();
+        for (JsonNode partition : partitions) {
+            for (JsonNode number : partition.path("live")) {
+                JsonNode node = nodes.get(number.asInt());
+                if (node.path("reachable").asBoolean()) {
+                    live.computeIfAbsent(node.path("address").asText(), first -> new BitSet())
+                            .set(partition.path("partition").asInt());
+                }
             }
-            leastLive = Math.min(leastLive, live);
         }
-        return new Status(members, leastLive, mostHeld, leastHeld);
+        return live;
     }
 
     private static boolean isThere(JsonNode node) {

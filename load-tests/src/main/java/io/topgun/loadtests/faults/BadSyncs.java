@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 final class BadSyncs {
     private static final int DETACHED_WITHIN_SECONDS = 10;
 
+    private final long pid;
     private final Process strace;
 
     /** Every one fails with EIO. */
@@ -21,6 +22,7 @@ final class BadSyncs {
     }
 
     private BadSyncs(long pid, String how) throws IOException {
+        this.pid = pid;
         strace = Tool.start(
                 "strace",
                 "-qq",
@@ -46,6 +48,9 @@ final class BadSyncs {
     }
 
     void end() throws InterruptedException {
+        if (!strace.isAlive() && ProcessHandle.of(pid).isPresent()) {
+            throw new IllegalStateException("strace has ended before its time, with " + strace.exitValue());
+        }
         strace.destroy();
         if (!strace.waitFor(DETACHED_WITHIN_SECONDS, TimeUnit.SECONDS)) {
             throw new IllegalStateException("strace does not let go");

@@ -71,7 +71,7 @@ final class DiskFaults {
     void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {
         BadSyncs errors = BadSyncs.failing(node.pid());
         try {
-            operator.awaitTrouble(step);
+            operator.awaitTrouble(node, step);
         } finally {
             errors.end();
         }
@@ -107,7 +107,7 @@ final class DiskFaults {
             clients.awaitAcknowledgements(1);
             scaling.beginChurn(step);
             disk.fill();
-            operator.awaitTrouble(step);
+            operator.awaitTrouble(node, step);
             // One that is alone would have its clients compare what was away for a moment, which its checks take for a
             // fault.
             if (!grid.isOne() && step.holdMs() % 2 == 0) {

@@ -53,6 +53,8 @@ public enum Fault {
     ISOLATED(3),
     /** The same for a minute. */
     ISOLATED_60(3),
+    /** One is cut off, and lost with its disk before it is reached again: what it told as replicated must be elsewhere. */
+    ISOLATED_WIPE(3),
     /** One is halted and its machine with it, for longer than connections last and the others remember it. */
     SUSPENDED(3),
     /** What one sends to another is lost, but not what comes back. */
@@ -104,7 +106,8 @@ public enum Fault {
             case CLOCK_AHEAD, CLOCK_BEHIND -> FakeClock.missing();
             case DISK_FULL -> SmallDisk.missing();
             case SYNC_ERROR, DISK_HANGS, DISK_SLOW -> BadSyncs.missing();
-            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ONE_WAY, LOSSY, RESETS, NARROW, BEHIND -> Network.missing();
+            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ISOLATED_WIPE, ONE_WAY, LOSSY, RESETS, NARROW, BEHIND ->
+                Network.missing();
             case SUSPENDED -> Network.missing().or(Network::missingSettings);
             default -> Optional.empty();
         };

@@ -1,6 +1,7 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.loadtests.Machine;
+import io.topgun.loadtests.Status;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -15,6 +16,10 @@ import java.util.Set;
 /** The command {@code faults}: trials one after another, each with every fault, until the time is over and each was made once. */
 public final class FaultsRun {
     private static final int FAULTS_SHOWN = 10;
+    /** A longer wait is told, and fails no run: it may be for the processors, which nodes and clients share. */
+    private static final Duration PERSISTED_WITHIN = Duration.ofSeconds(1);
+
+    private static final Duration REPLICATED_WITHIN = Duration.ofSeconds(3);
 
     private final Setup setup;
     private final PrintStream out;
@@ -162,6 +167,14 @@ public final class FaultsRun {
         out.printf(
                 "history: %,d writes, %,d acknowledgements, %,d repeated reads, %,d repairs by clients, %,d nodes downed%n",
                 writes, acknowledged, reads, repairs, downings);
+        Line kills = line(Fault.KILL);
+        boolean isOver = kills.persisted().compareTo(PERSISTED_WITHIN) > 0
+                || kills.replicated().compareTo(REPLICATED_WITHIN) > 0;
+        if (isOver && setup.nodes() >= Status.REPLICAS && !setup.hasChurn()) {
+            out.printf(
+                    "over the line: behind a kill nobody is to wait longer than %d and %d ms%n",
+                    PERSISTED_WITHIN.toMillis(), REPLICATED_WITHIN.toMillis());
+        }
         Set<Fault> missing = EnumSet.copyOf(setup.faults());
         missing.removeAll(lines.keySet());
         if (!missing.isEmpty()) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -168,16 +169,25 @@ final class Grid implements AutoCloseable {
         return false;
     }
 
-    /** The least number of replicas that a partition has live, as the node knows that knows of the most; empty if none tells. */
+    /** The least number of replicas that a partition has live, by what all nodes say now; empty if none tells. */
     OptionalInt leastLive() throws InterruptedException {
-        OptionalInt most = OptionalInt.empty();
+        List<Status> told = new ArrayList<>();
         for (Victim node : nodes()) {
-            Optional<Status> status = status(node);
-            if (status.isPresent()) {
-                most = OptionalInt.of(Math.max(most.orElse(0), status.get().leastLive()));
-            }
+            status(node).ifPresent(told::add);
         }
-        return most;
+        return told.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Status.leastLive(told));
+    }
+
+    /** Waits until a node says that it takes no writes, or says nothing, as one that leaves; false if time runs out. */
+    boolean awaitFault(Victim node, Duration atMost) throws InterruptedException {
+        long end = System.nanoTime() + atMost.toNanos();
+        while (status(node).filter(status -> !status.hasFault()).isPresent()) {
+            if (System.nanoTime() > end) {
+                return false;
+            }
+            Thread.sleep(POLL_MS);
+        }
+        return true;
     }
 
     /** By how many per cent, begun ones too, the node furthest from the even share of replicas is off; empty if none tells. */

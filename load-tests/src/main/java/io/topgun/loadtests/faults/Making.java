@@ -14,6 +14,9 @@ import java.util.Optional;
 final class Making {
     private static final int CLOCK_JUMP_SECONDS = 600;
     private static final int ISOLATED_MS = 60_000;
+    /** Longer than a node waits for a sibling before it answers. */
+    private static final int UNREPLICATED_MS = 3_000;
+
     private static final int AWAY_MS = 45_000;
     /** Within some 3 s from then on both sides of a cut decide who goes on. */
     private static final int GIVEN_UP_FROM_MS = 7_000;
@@ -148,6 +151,14 @@ final class Making {
             case HALVES_9 -> halve(GIVEN_UP_FROM_MS + 4 * step.delayMs());
             case ISOLATED -> split(List.of(node), grid.others(node), step.holdMs());
             case ISOLATED_60 -> split(List.of(node), grid.others(node), ISOLATED_MS);
+            case ISOLATED_WIPE -> {
+                network.split(List.of(node), grid.others(node));
+                hold(UNREPLICATED_MS);
+                node.kill();
+                operator.loseDisk(node);
+                network.heal();
+                operator.start(node, step);
+            }
             case SUSPENDED -> node.whileHalted(() -> network.without(node, grid.others(node), () -> hold(AWAY_MS)));
             case ONE_WAY -> {
                 network.cut(node, grid.others(node).get(0));
@@ -220,7 +231,7 @@ final class Making {
     private void jump(Victim node, int seconds, Schedule.Step step) throws IOException, InterruptedException {
         node.clock().set(seconds);
         try {
-            operator.awaitTrouble(step);
+            operator.awaitTrouble(node, step);
         } finally {
             node.clock().set(0);
         }

@@ -43,12 +43,13 @@ final class Operator {
         clients.history().disksLost(grid.writersTo(node));
     }
 
-    /** A node alone must refuse writes; where there are others they take them, and nobody need notice. */
-    void awaitTrouble(Schedule.Step step) throws InterruptedException {
+    /** A node alone must refuse writes; where there are others they take them, and it must say that it takes none. */
+    void awaitTrouble(Victim node, Schedule.Step step) throws InterruptedException {
         if (grid.isOne()) {
             clients.require(clients.history().awaitRefusals(1, TROUBLE_WITHIN), "The fault is not felt");
         } else {
             hold(step.holdMs());
+            clients.require(grid.awaitFault(node, TROUBLE_WITHIN), "The fault is not felt");
         }
     }
 

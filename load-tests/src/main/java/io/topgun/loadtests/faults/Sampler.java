@@ -1,5 +1,6 @@
 package io.topgun.loadtests.faults;
 
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Looks again and again how many replicas the partitions have live. */
@@ -8,6 +9,7 @@ final class Sampler {
 
     private final Grid grid;
     private final Thread thread;
+    private volatile Optional<RuntimeException> failure = Optional.empty();
     private int samples;
     private int least = Integer.MAX_VALUE;
 
@@ -27,6 +29,8 @@ final class Sampler {
             }
         } catch (InterruptedException e) {
             // ended
+        } catch (RuntimeException e) {
+            failure = Optional.of(e);
         }
     }
 
@@ -39,6 +43,9 @@ final class Sampler {
     OptionalInt end() throws InterruptedException {
         thread.interrupt();
         thread.join();
+        if (failure.isPresent()) {
+            throw new IllegalStateException("Live replicas were not counted to the end", failure.get());
+        }
         synchronized (this) {
             return samples == 0 ? OptionalInt.empty() : OptionalInt.of(least);
         }

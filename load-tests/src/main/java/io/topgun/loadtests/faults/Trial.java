@@ -3,6 +3,7 @@ package io.topgun.loadtests.faults;
 import io.topgun.loadtests.Observation;
 import io.topgun.protocol.Level;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,8 +131,16 @@ final class Trial implements AutoCloseable {
             grid.awaitVoters();
         }
         List<String> figures = new ArrayList<>(faults.takeFigures());
+        List<URI> dropped = clients.watchers().stream()
+                .flatMap(watcher -> watcher.goHome().stream())
+                .toList();
         if (!grid.isOne()) {
             figures.add(sampler.seen());
+        }
+        if (!grid.isOne() && step.fault() == Fault.KILL && step.churn() == Schedule.Churn.NONE) {
+            URI killed = grid.nodes().get(step.node()).sync();
+            long others = dropped.stream().filter(node -> !node.equals(killed)).count();
+            figures.add("subscribers lost " + others + " connections to the other nodes");
         }
         if (clients.wantLocks()) {
             figures.add("locks: %,d given, none for %d ms"

@@ -8,7 +8,6 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Position;
 import io.topgun.protocol.Prefixes;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +56,7 @@ final class Watch {
         return progress.computeIfAbsent(partition, none -> new Progress());
     }
 
-    void on(Message message) throws IOException {
+    void on(Message message) {
         switch (message) {
             case Message.Store store -> stores.put(store.ref(), store);
             case Message.Snapshot chunk -> {
@@ -80,7 +79,7 @@ final class Watch {
     }
 
     /** In partitions of which nothing was sent, nothing changed behind the position. */
-    private void onSynced() throws IOException {
+    private void onSynced() {
         for (Map.Entry<Integer, Position> left :
                 Map.copyOf(holdings.positions()).entrySet()) {
             for (Message.Store store : stores.values()) {
@@ -92,7 +91,7 @@ final class Watch {
         }
     }
 
-    private void on(Message.Delta delta) throws IOException {
+    private void on(Message.Delta delta) {
         judge(delta.partition(), delta.ref());
         take(delta.partition(), delta.ref(), delta.entries());
         of(delta.partition()).changed(delta.ref(), delta.seq());
@@ -102,7 +101,7 @@ final class Watch {
         }
     }
 
-    private void take(int partition, int ref, List<Entry> entries) throws IOException {
+    private void take(int partition, int ref, List<Entry> entries) {
         holdings.hear(partition, store(ref).storeId());
         holdings.merge(entries);
         for (Entry entry : entries) {
@@ -112,7 +111,7 @@ final class Watch {
         }
     }
 
-    private void move(int partition) throws IOException {
+    private void move(int partition) {
         Progress now = of(partition);
         if (now.isCaughtUp()) {
             Message.Store store = store(now.ref());
@@ -120,17 +119,17 @@ final class Watch {
         }
     }
 
-    private Message.Store store(int ref) throws IOException {
+    private Message.Store store(int ref) {
         Message.Store store = stores.get(ref);
         if (store == null) {
-            throw new IOException("A store that was not named: " + ref);
+            throw new IllegalStateException("A store that was not named: " + ref);
         }
         return store;
     }
 
     // --- repair ---
 
-    private void on(Message.Digest digest) throws IOException {
+    private void on(Message.Digest digest) {
         if (holdings.isOfOneStore()) {
             holdings.fault("position: not good, though nothing was pruned, in partition " + digest.partition());
         }

@@ -3,10 +3,14 @@ package io.topgun.loadtests.faults;
 import io.topgun.loadtests.Peer;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A client that holds a replica of every map and resumes it over as many connections as it takes, at the next node when it
@@ -20,6 +24,8 @@ final class Watcher implements Callable<Integer> {
     private final int number;
     private final Random random;
     private final Holdings holdings;
+    private final AtomicInteger lost = new AtomicInteger();
+    private final BlockingQueue<URI> lostAt = new LinkedBlockingQueue<>();
 
     Watcher(Gate gate, int number, Holdings.Resume resume, long seed) {
         this.gate = gate;
@@ -33,31 +39,45 @@ final class Watcher implements Callable<Integer> {
         return holdings;
     }
 
+    /** Has it go back to its own node, or in the end all would be at one; gives where it has lost a connection since the last time. */
+    List<URI> goHome() {
+        lost.set(0);
+        List<URI> nodes = new ArrayList<>();
+        lostAt.drainTo(nodes);
+        return nodes;
+    }
+
     /** Runs until the gate says it is over; returns the number of connections it had. */
     @Override
     public Integer call() throws InterruptedException {
         int connections = 0;
-        int lost = 0;
         while (true) {
             Optional<List<URI>> nodes = gate.awaitWork(true);
             if (nodes.isEmpty()) {
                 return connections;
             }
-            URI sync = nodes.get().get((number + lost) % nodes.get().size());
+            URI sync = nodes.get().get((number + lost.get()) % nodes.get().size());
             try (Peer peer = new Peer(sync, "watcher" + number)) {
                 connections++;
-                watch(new Watch(peer, holdings, random), peer);
+                watch(new Watch(peer, holdings, random), peer, sync);
             } catch (IOException e) {
-                lost++;
+                lost.incrementAndGet();
                 Thread.sleep(random.nextInt(BACK_OFF_MS_MAX)); // the fault, as was to be expected
             }
         }
     }
 
-    private static void watch(Watch watch, Peer peer) throws IOException, InterruptedException {
-        watch.begin();
-        while (true) {
-            watch.on(peer.receive());
+    /** Until it is to go home. */
+    private void watch(Watch watch, Peer peer, URI node) throws IOException, InterruptedException {
+        int away = lost.get();
+        try {
+            watch.begin();
+            while (lost.get() == away) {
+                watch.on(peer.receive());
+            }
+        } catch (IOException e) {
+            lostAt.add(node);
+            throw e;
         }
     }
 }

@@ -1,0 +1,25 @@
+package io.topgun.loadtests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.topgun.crdt.Partitions;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StatusTest {
+    private static BitSet from(int first) {
+        BitSet partitions = new BitSet();
+        partitions.set(first, Partitions.COUNT);
+        return partitions;
+    }
+
+    @Test
+    void shouldBelieveANodeOfItselfAndOthersOfOneThatIsSilent() {
+        Status stale = new Status(3, "a", false, Map.of("a", from(0), "b", from(0), "c", from(0)), 0, 0);
+        Status own = new Status(3, "b", false, Map.of("a", from(0), "b", from(1)), 0, 0);
+        assertEquals(3, Status.leastLive(List.of(stale)));
+        assertEquals(2, Status.leastLive(List.of(own, stale)));
+    }
+}
