@@ -63,6 +63,12 @@ final class Runner<C> {
             } catch (MissingPeer missing) {
                 skipped.put(entrant.name(), missing.why());
                 say("SKIPPED " + entrant.name() + ": " + missing.why());
+            } catch (IOException | IllegalStateException | CompletionException e) {
+                if (entrant.name().equals(Entrant.OURS)) {
+                    throw e;
+                }
+                skipped.put(entrant.name(), "did not start: " + e);
+                say("OUT " + entrant.name() + ": " + e);
             }
         }
     }

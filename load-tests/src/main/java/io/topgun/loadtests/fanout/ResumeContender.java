@@ -6,6 +6,9 @@ import io.topgun.loadtests.bench.Metric;
 import io.topgun.loadtests.bench.Sample;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /** Everybody is away while changes are made, then all come back at once. */
 final class ResumeContender implements Contender<ResumeLoad> {
@@ -24,11 +27,19 @@ final class ResumeContender implements Contender<ResumeLoad> {
             comeBack(load);
             known = true;
         }
-        return comeBack(load);
+        // Again and again, or a JVM would still be compiled in the last round; the one in the middle counts.
+        List<Sample> all = new ArrayList<>();
+        long end = System.nanoTime() + time.toNanos();
+        do {
+            all.add(comeBack(load));
+        } while (System.nanoTime() < end);
+        all.sort(Comparator.comparing(sample -> sample.figures().getOrDefault(Metric.SECONDS, 0.0)));
+        return all.get(all.size() / 2);
     }
 
     private Sample comeBack(ResumeLoad load) throws IOException, InterruptedException {
-        server.publish(group.number(load.missed(), System.nanoTime(), load.missed()), load.missed());
+        long first = group.number(load.missed(), System.nanoTime(), load.missed());
+        server.publish(first, load.missed());
         ProcessUsage before = server.usage();
         ProcessUsage generatorBefore = ProcessUsage.of(ProcessHandle.current().pid());
         long start = System.nanoTime();
@@ -42,7 +53,7 @@ final class ResumeContender implements Contender<ResumeLoad> {
             return Sample.empty()
                     .with(Metric.SECONDS, seconds)
                     .with(Metric.BYTES, bytes / clients)
-                    .with(Metric.BYTES_TO_LEAST, bytes / clients / load.missedBytes())
+                    .with(Metric.BYTES_TO_LEAST, bytes / clients / load.missedBytes(first))
                     .with(before, server.usage(), clients)
                     .with(Metric.GENERATOR, (generator.cpuMicros() - generatorBefore.cpuMicros()) / clients);
         }

@@ -12,13 +12,13 @@ import java.util.List;
 /** So many clients come back who have missed so many changes. */
 record ResumeLoad(int clients, int missed) {
 
-    /** Of the changes that one client missed, in one block. */
-    int missedBytes() {
+    /** Of the changes that one client missed, from this number on, in one block. */
+    int missedBytes(long first) {
         HybridClock clock = new HybridClock(System::currentTimeMillis, "writer");
         List<Entry> entries = new ArrayList<>();
-        for (int i = 0; i < missed; i++) {
+        for (long i = first; i < first + missed; i++) {
             byte[] value = new CborWriter().bytes(Listeners.payload(i).array()).toByteArray();
-            entries.add(new Entry("m", "key1" + i, ValueCell.set(clock.next(), value, Life.FOREVER)));
+            entries.add(new Entry("m", TopGunRejoined.key(i), ValueCell.set(clock.next(), value, Life.FOREVER)));
         }
         CborWriter out = new CborWriter();
         BlockCodec.write(out, entries);

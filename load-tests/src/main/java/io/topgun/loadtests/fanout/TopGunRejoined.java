@@ -44,10 +44,14 @@ final class TopGunRejoined implements Rejoinable {
         Filling.write(uri, "writer", Level.PERSISTED, count, id -> op(first + id));
     }
 
+    static String key(long number) {
+        return "key" + number % KEYS;
+    }
+
     private Op op(long number) {
         byte[] payload = Listeners.payload(number).array();
         byte[] value = new CborWriter().bytes(payload).toByteArray();
-        return new Op(number, MAP, "key" + number % KEYS, ValueCell.set(clock.next(), value, Life.FOREVER));
+        return new Op(number, MAP, key(number), ValueCell.set(clock.next(), value, Life.FOREVER));
     }
 
     @Override

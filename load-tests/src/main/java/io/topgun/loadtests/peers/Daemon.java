@@ -72,6 +72,7 @@ public final class Daemon implements AutoCloseable {
         long end = System.nanoTime() + START_MAX.toNanos();
         while (!answers(address)) {
             if (!process.isAlive() || System.nanoTime() > end) {
+                close(); // the run goes on without it
                 throw new IOException("Nothing listens at " + address + ":\n" + Files.readString(log));
             }
             Thread.sleep(POLL_MS);
@@ -84,6 +85,7 @@ public final class Daemon implements AutoCloseable {
         long end = System.nanoTime() + atMost.toNanos();
         while (!Files.exists(file)) {
             if (!process.isAlive() || System.nanoTime() > end) {
+                close();
                 throw new IOException("Not ready:\n" + Files.readString(log));
             }
             Thread.sleep(POLL_MS);

@@ -5,8 +5,10 @@ import io.topgun.loadtests.NodeProcess;
 import io.topgun.loadtests.Rows;
 import io.topgun.protocol.Level;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -53,7 +55,14 @@ final class Journal {
             all = paths.toList(); // directories before what is in them
         }
         for (Path path : all) {
-            Files.copy(path, to.resolve(from.relativize(path).toString()));
+            Path copy = to.resolve(from.relativize(path).toString());
+            if (path.toString().endsWith(".sst")) {
+                Files.createLink(copy, path); // a table is never changed
+            } else if (Files.isRegularFile(Files.copy(path, copy))) {
+                try (FileChannel file = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                    file.force(true); // or the first sync of who is timed would wait for it
+                }
+            }
         }
     }
 }

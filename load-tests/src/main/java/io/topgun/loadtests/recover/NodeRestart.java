@@ -10,7 +10,7 @@ import io.topgun.loadtests.bench.Metric;
 import io.topgun.loadtests.bench.Sample;
 import io.topgun.protocol.Entry;
 import java.io.IOException;
-import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,32 +24,32 @@ final class NodeRestart implements Contender<Integer> {
 
     private final Journal journal;
     private final Path directory;
-    private final Path data;
-    private NodeProcess node;
-    private URI uri;
+    private Path data;
     private int restarts;
 
     NodeRestart(Path directory, Journal journal) throws IOException, InterruptedException {
         this.journal = journal;
         this.directory = directory;
         data = journal.copyTo(directory);
-        node = NodeProcess.start(data);
-        uri = node.awaitReady();
     }
 
     @Override
     public Sample run(Integer entries, Duration time) throws IOException, InterruptedException {
-        node.kill();
+        // As it was when it was killed: the first start reads the log of the store, and leaves none for the next.
+        data = journal.copyTo(Files.createDirectory(directory.resolve("turn-" + restarts)));
         double empty;
         ProcessUsage ofEmpty;
         try (NodeProcess nothing = NodeProcess.start(directory.resolve("nothing-" + restarts++))) {
             empty = nothing.startup().toNanos() / 1e9;
             ofEmpty = ProcessUsage.of(nothing.pid());
         }
-        node = NodeProcess.start(data);
-        uri = node.awaitReady();
-        double seconds = node.startup().toNanos() / 1e9;
-        ProcessUsage usage = ProcessUsage.of(node.pid());
+        double seconds;
+        ProcessUsage usage;
+        try (NodeProcess node = NodeProcess.start(data)) { // ended before the next one's turn, as it still compiles
+            node.awaitReady();
+            seconds = node.startup().toNanos() / 1e9;
+            usage = ProcessUsage.of(node.pid());
+        }
         Sample sample = Sample.empty().with(Metric.SECONDS, seconds).with(ofEmpty, usage, entries);
         double ofData = seconds - empty;
         return ofData < LEAST_DIFFERENCE * empty ? sample : sample.with(Metric.RATE, entries / ofData);
@@ -57,7 +57,10 @@ final class NodeRestart implements Contender<Integer> {
 
     @Override
     public String prove() throws IOException, InterruptedException {
-        Observation observed = Observation.of(uri, List.of(journal.rows().map()));
+        Observation observed;
+        try (NodeProcess node = NodeProcess.start(data)) {
+            observed = Observation.of(node.awaitReady(), List.of(journal.rows().map()));
+        }
         Map<String, Cell> found = new HashMap<>();
         for (Entry entry : observed.entries()) {
             if (found.put(entry.key(), entry.cell()) != null) {
@@ -78,7 +81,5 @@ final class NodeRestart implements Contender<Integer> {
     }
 
     @Override
-    public void close() {
-        node.close();
-    }
+    public void close() {}
 }

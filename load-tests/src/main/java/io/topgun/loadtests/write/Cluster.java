@@ -23,18 +23,30 @@ final class Cluster implements AutoCloseable {
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
-    /** Starts so many; returns when all of them are ready and, where there are several, replicas stay and whatever is written reaches two. */
-    Cluster(Path directory, int count) throws IOException, InterruptedException {
+    /**
+     * Starts so many; returns when all of them are ready and, where there are several, replicas stay and whatever is written reaches two.
+     *
+     * @param syncs whether one that is alone syncs its journal
+     */
+    Cluster(Path directory, int count, boolean syncs) throws IOException, InterruptedException {
         int port = Daemon.freePort();
         for (int i = 1; i <= count; i++) {
-            nodes.add(NodeProcess.start(
-                    directory.resolve("node" + i), List.of(), count == 1 ? List.of() : flags(directory, i, port)));
+            List<String> flags = count == 1 ? flags(directory, syncs) : flags(directory, i, port);
+            nodes.add(NodeProcess.start(directory.resolve("node" + i), List.of(), flags));
             nodes.getLast().awaitReady();
         }
         if (count > 1) {
             Settling.await(uris());
             awaitReplicated();
         }
+    }
+
+    private static List<String> flags(Path directory, boolean syncs) throws IOException {
+        Path config = Files.createDirectories(directory).resolve("node.conf");
+        return List.of(
+                "--config",
+                Files.writeString(config, "topgun.persistence.rocksdb.sync = " + syncs)
+                        .toString());
     }
 
     private static List<String> flags(Path directory, int number, int port) throws IOException {

@@ -79,7 +79,8 @@ public final class WriteScenarios {
                 List.of(WriteLoad.closed(1), WriteLoad.closed(32)),
                 List.of(
                         ours(
-                                "level APPLIED, " + SHARED_SOCKETS + " WebSockets; its journal is written all the same",
+                                "level APPLIED, " + SHARED_SOCKETS
+                                        + " WebSockets; its journal is written, and not synced",
                                 Level.APPLIED,
                                 SHARED_SOCKETS),
                         new Entrant<>(
