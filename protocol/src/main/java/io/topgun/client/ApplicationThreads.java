@@ -60,7 +60,12 @@ final class ApplicationThreads implements Executor {
     /** For as long as a task waits one more thread is on its way, as those at work may all come to wait for it. */
     private void callOneMore() {
         if (!tasks.isEmpty() && isCalled.compareAndSet(false, true)) {
-            waker.execute(() -> start(this::work));
+            try {
+                waker.execute(() -> start(this::work));
+            } catch (OutOfMemoryError e) { // no thread even for that: the next task calls again
+                isCalled.set(false);
+                LOG.log(Level.ERROR, "No thread for what the application does", e);
+            }
         }
     }
 

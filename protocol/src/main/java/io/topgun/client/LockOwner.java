@@ -56,6 +56,7 @@ final class LockOwner {
     }
 
     LockAnswer acquire(long waitMs) throws InterruptedException {
+        token = Optional.empty(); // no lease runs: rather wait for the next than be refused for one that has expired
         return ask("PUT", "&leaseMs=" + leaseMs + "&waitMs=" + waitMs, waitMs + ANSWER_WITHIN_MS);
     }
 
@@ -116,7 +117,7 @@ final class LockOwner {
         }
     }
 
-    /** The first is waited for. A later one only so long, as the lease runs meanwhile and the one before may still be good. */
+    /** One to acquire with is waited for. A later one only so long, as the lease runs meanwhile and the one before may still be good. */
     private void fetchToken(long withinMs) throws InterruptedException, ExecutionException {
         if (tokens.isEmpty()) {
             return;
@@ -130,6 +131,10 @@ final class LockOwner {
             fetching.get(token.isEmpty() ? Long.MAX_VALUE : withinMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             // It is for the next request.
+        } catch (ExecutionException e) {
+            if (token.isEmpty()) {
+                throw e;
+            }
         }
     }
 }

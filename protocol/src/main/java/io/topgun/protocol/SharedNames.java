@@ -58,7 +58,9 @@ final class SharedNames {
     /** The list of the first {@code count} names, which are refused if they are not in text order. */
     String[] list(String[] names, int count) {
         int hash = count;
+        int chars = 0;
         for (int i = 0; i < count; i++) {
+            chars += names[i].length();
             hash = 31 * hash + names[i].hashCode();
         }
         int slot = slot(hash);
@@ -68,7 +70,7 @@ final class SharedNames {
         }
         String[] list = Arrays.copyOf(names, count);
         checkOrder(list);
-        if (count <= LIST_MAX && Arrays.stream(list).mapToInt(String::length).sum() <= LIST_CHARS_MAX) {
+        if (count <= LIST_MAX && chars <= LIST_CHARS_MAX) {
             lists.setRelease(slot, list);
         }
         return list;

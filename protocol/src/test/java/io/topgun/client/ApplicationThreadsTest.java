@@ -6,6 +6,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ApplicationThreadsTest {
     /** As where 1,100 futures are done, and what hangs on each waits for one that is done behind all of them. */
@@ -29,11 +31,13 @@ class ApplicationThreadsTest {
         assertTrue(all.await(60, TimeUnit.SECONDS));
     }
 
-    @Test
-    void shouldRunATaskThoughThereWasNoThreadForIt() throws InterruptedException {
+    /** The first one wakes the others. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldRunATaskThoughThereWasNoThreadForIt(int missing) throws InterruptedException {
         AtomicInteger begun = new AtomicInteger();
         ApplicationThreads threads = new ApplicationThreads(null, task -> {
-            if (begun.incrementAndGet() == 2) { // the first one wakes the others
+            if (begun.incrementAndGet() == missing) {
                 throw new OutOfMemoryError("unable to create native thread");
             }
             return new Thread(task);

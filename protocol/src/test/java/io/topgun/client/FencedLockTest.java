@@ -143,18 +143,18 @@ class FencedLockTest {
     }
 
     @Test
-    void shouldBeKeptWhenItsTokenCannotBeHadForAMoment() throws Exception {
+    void shouldBeKeptByTheTokenFromBeforeWhenThereIsNoOther() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         Hold hold = acquire(locks(
                         () -> {
-                            if (asked.incrementAndGet() == 2) {
+                            if (asked.incrementAndGet() > 1) {
                                 throw new IllegalStateException("as an application's may");
                             }
                             return LockNodes.TOKEN;
                         },
                         LEASE_MS)
                 .get(NAME));
-        second.awaitRequest("fence=" + hold.fence());
+        first.awaitRequest("fence=" + hold.fence());
         assertTrue(hold.isHeld());
         hold.close();
     }
