@@ -7,6 +7,14 @@ import type { PendingOp } from './outbox.ts';
 export class Bases {
   readonly #last: Map<string, PendingOp> = new Map();
 
+  #searches = 0;
+
+  /** While stored writes are looked for any object may be among them. */
+  async search(pass: () => Promise<void>): Promise<void> {
+    this.#searches++;
+    await pass().finally(() => this.#searches--);
+  }
+
   add(op: PendingOp): void {
     if (op.cell.kind === 'fields' && op.cell.base) this.#last.set(entryOf(op), op);
   }
@@ -19,7 +27,7 @@ export class Bases {
   precede(op: PendingOp): boolean {
     if (op.cell.kind !== 'fields' || op.cell.base) return false;
     const base = this.#last.get(entryOf(op));
-    return base !== undefined && base.state !== 'accepted';
+    return this.#searches > 0 || (base !== undefined && base.state !== 'accepted');
   }
 }
 

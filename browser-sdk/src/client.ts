@@ -263,7 +263,9 @@ export class TopGunClient implements Client {
   /** Takes over the outboxes of tabs that are gone. One pass after the other: each passes over what another one has in hand. */
   #adopt(isAgain = false): void {
     this.#adopted = this.#adopted.then(() =>
-      this.#storage.adoptFrom((store, writer) => this.#sender.adopt(store, writer), isAgain),
+      this.#sender.bases.search(() =>
+        this.#storage.adoptFrom((store, writer) => this.#sender.adopt(store, writer), isAgain),
+      ),
     );
   }
 

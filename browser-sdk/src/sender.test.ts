@@ -279,6 +279,16 @@ describe('an update that is forbidden', () => {
     expect(bench.rejected).toEqual(['a FORBIDDEN']);
   });
 
+  it('is sent again while the writes of other page loads are still looked for', async () => {
+    const store = new MemoryStore();
+    await store.append([update]);
+    const bench = new Bench(store);
+    await bench.live();
+    await bench.sender.bases.search(() => bench.sender.adopt(store, 'early'));
+    await bench.refuseSent('FORBIDDEN', NOW);
+    expect([bench.rejected, bench.sentKeys]).toEqual([[], ['a']]);
+  });
+
   it('is sent again for as long as another tab has its object', async () => {
     const store = new MemoryStore();
     await store.append([update]);

@@ -35,6 +35,7 @@ const FRAME_MARGIN_BYTES = 4_096;
 /** The outbox's shell: keeps each write until the server has it, and sends what is unsent. */
 export class Sender {
   readonly outbox: OutboxState = new OutboxState();
+  readonly bases: Bases = new Bases();
   readonly strays: Strays = new Strays(
     (op) => this.#saver.save(op),
     (op) => this.#settings.settled(op.name),
@@ -43,7 +44,6 @@ export class Sender {
   readonly #saver: Saver;
   /** What this page has written last of each entry and is not confirmed, by map and key: what comes next may take its place. */
   readonly #last: Map<string, PendingOp> = new Map();
-  readonly #bases: Bases = new Bases();
   /** Entries that this connection has no right to write, by map and key: when they are read they are not touched. */
   readonly #readOnly: Set<string> = new Set();
   readonly #postponed: Postponed = new Postponed(this.outbox, () => this.flush());
@@ -222,12 +222,12 @@ export class Sender {
   }
 
   #isEarly(op: PendingOp): boolean {
-    return this.#bases.precede(op) || this.#settings.otherTabs.bases.precede(op);
+    return this.bases.precede(op) || this.#settings.otherTabs.bases.precede(op);
   }
 
   #take(op: PendingOp): void {
     this.outbox.add(op);
-    this.#bases.add(op);
+    this.bases.add(op);
     for (const replica of this.#settings.replicasOf(op.map)) replica.addPending(op.key, op);
     this.#settings.changed();
   }
@@ -315,7 +315,7 @@ export class Sender {
   #drop(op: PendingOp, isConfirmed: boolean): void {
     this.outbox.remove(op);
     this.#last.delete(entryOf(op));
-    this.#bases.remove(op);
+    this.bases.remove(op);
     const replicas = this.#settings.replicasOf(op.map);
     for (const replica of replicas) replica.removePending(op.key, op, isConfirmed);
     this.#settings.otherTabs.settle(op, isConfirmed);
