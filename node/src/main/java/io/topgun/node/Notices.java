@@ -29,7 +29,8 @@ final class Notices {
     private int lasting;
 
     private boolean isGivenUp;
-    private boolean isDiskLow;
+    /** The next warning comes below this: at half of what was left at the last one. */
+    private long warnedBelowBytes = DISK_BYTES_MIN;
 
     /** A line of the log. */
     record Notice(Level level, String text) {}
@@ -44,13 +45,14 @@ final class Notices {
     }
 
     private Optional<Notice> onDisk(long freeBytes) {
-        boolean wasLow = isDiskLow;
-        isDiskLow = freeBytes < (wasLow ? 2 * DISK_BYTES_MIN : DISK_BYTES_MIN);
-        return isDiskLow && !wasLow
-                ? Optional.of(new Notice(
-                        Level.WARN,
-                        "The disk has " + (freeBytes >> 20) + " MiB left: once it is full this node takes no writes"))
-                : Optional.empty();
+        if (freeBytes >= warnedBelowBytes) {
+            warnedBelowBytes = Math.clamp(freeBytes / 2, warnedBelowBytes, DISK_BYTES_MIN);
+            return Optional.empty();
+        }
+        warnedBelowBytes = freeBytes / 2;
+        return Optional.of(new Notice(
+                Level.WARN,
+                "The disk has " + (freeBytes >> 20) + " MiB left: once it is full this node takes no writes"));
     }
 
     private Optional<Notice> onReady(Optional<String> whyNot) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a node's log says of a minute, second by second. */
@@ -45,16 +46,19 @@ class NoticesTest {
     }
 
     @Test
-    void shouldWarnOnceOfADiskThatIsNearlyFull() {
-        for (int mebibytes = 5_000; mebibytes > 0; mebibytes--) {
-            diskFreeBytes = (long) mebibytes << 20;
-            look(1, NOT_READY, Awaited.NOBODY);
-        }
-        diskFreeBytes = 3_000L << 20;
-        look(1, NOT_READY, Awaited.NOBODY);
-        diskFreeBytes = 200L << 20;
-        look(1, NOT_READY, Awaited.NOBODY);
-        assertEquals(List.of("WARN The disk has 2047 MiB left: once it is full this node takes no writes"), log);
+    void shouldWarnOfADiskThatIsNearlyFullWhenHalfOfTheRestIsGone() {
+        IntStream.concat(
+                        IntStream.iterate(5_000, left -> left > 300, left -> left - 1),
+                        IntStream.of(600, 400, 5_000, 2_000))
+                .forEach(mebibytes -> {
+                    diskFreeBytes = (long) mebibytes << 20;
+                    look(1, NOT_READY, Awaited.NOBODY);
+                });
+        assertEquals(
+                IntStream.of(2047, 1023, 511, 2000)
+                        .mapToObj("WARN The disk has %d MiB left: once it is full this node takes no writes"::formatted)
+                        .toList(),
+                log);
     }
 
     @Test

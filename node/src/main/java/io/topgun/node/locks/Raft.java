@@ -293,8 +293,9 @@ final class Raft implements AutoCloseable {
      * not flushed, and the heartbeats go on.
      */
     void giveWayIfStuck() throws IOException {
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         RaftLog log = division().getRaftLog();
-        if (isLeader() && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex()) && voters().size() > 2) {
+        if (isLeader() && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex(), nowMs) && voters().size() > 2) {
             LOG.warn("Others are to decide about locks: the disk does not answer in time");
             stepDown();
         }

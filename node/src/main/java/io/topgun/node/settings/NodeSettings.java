@@ -57,7 +57,10 @@ public record NodeSettings(
                     .withFallback(reference)
                     .resolve();
             KnownKeys.checkTimes(config, reference.resolve());
-            return of(withTls(given.hasPath(SEED_TIMEOUT) ? config : withPatience(config)));
+            // Not by its path, which cannot be asked for while it may be a substitution.
+            boolean isTimed =
+                    given.entrySet().stream().anyMatch(one -> one.getKey().equals(SEED_TIMEOUT));
+            return of(withTls(isTimed ? config : withPatience(config)));
         } catch (ConfigException | IllegalArgumentException e) {
             throw new SettingsException("Invalid setting: " + e.getMessage());
         }

@@ -156,6 +156,20 @@ class NodeSettingsTest {
         }
     }
 
+    @Test
+    void shouldHaveAFirstSeedByNameWaitLongerUnlessItIsToldHowLong() throws IOException {
+        String timeout = "pekko.cluster.seed-node-timeout";
+        // A name that every machine knows, and that is not spelled as the one which is left out.
+        String first = "topgun.cluster { host = LOCALHOST, port = 7270, seeds = [\"LOCALHOST:7270\"] }\n";
+        assertEquals(45, load(first).config().getDuration(timeout).toSeconds());
+        assertEquals(
+                30,
+                load(first + timeout + " = ${topgun.cluster.grace}")
+                        .config()
+                        .getDuration(timeout)
+                        .toSeconds());
+    }
+
     private static ClusterSettings cluster(String host, String... seeds) {
         Duration any = Duration.ofSeconds(1);
         return new ClusterSettings("grid", host, 7270, List.of(seeds), 3, any, any, any, any);
