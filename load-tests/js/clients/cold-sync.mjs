@@ -1,7 +1,7 @@
 // Fills a server, or is a client of it that has nothing and gets every row: cold-sync.mjs fill|sync WHO URL COUNT
-// What a client prints: seconds from its making until it has all, bytes of its connections both ways, CPU in us.
+// What a client prints: seconds from its making until it has all and until it has read each row, bytes of its connections both ways, CPU in us.
 import { subscribe } from 'node:diagnostics_channel';
-import { proveRows } from './rows.mjs';
+import { idOf, proveRows } from './rows.mjs';
 
 const GIVES_UP_MS = 120_000;
 const [what, who, url, count] = process.argv.slice(2);
@@ -19,12 +19,17 @@ else console.log(JSON.stringify(await measured()));
 process.exit(0); // whatever its client still has open
 
 async function measured() {
+  const ids = Array.from({ length: Number(count) }, (_, i) => idOf(i));
   const cpu = process.cpuUsage();
   const start = performance.now();
   const held = await contender.sync(url);
+  const syncedSeconds = (performance.now() - start) / 1e3;
+  // Inside the clock: ours makes a row's object only now, others did as it came.
+  const size = await held.size();
+  for (const id of ids) held.get(id);
   const seconds = (performance.now() - start) / 1e3;
   const { user, system } = process.cpuUsage(cpu);
   const bytes = sockets.reduce((sum, it) => sum + it.bytesRead + it.bytesWritten, 0);
-  proveRows(Number(count), await held.size(), held.get);
-  return { seconds, bytes, cpuMicros: user + system };
+  proveRows(Number(count), size, held.get);
+  return { seconds, syncedSeconds, bytes, cpuMicros: user + system };
 }

@@ -33,6 +33,8 @@ public enum Metric {
     /** By those of the least that had to cross, in one block. */
     BYTES_TO_LEAST("bytes to the least", "%.2f"),
     SECONDS("s", "%.3f"),
+    /** Until a client says that it has all, before anything is read. */
+    SYNCED("s until synced", "%.3f"),
     /** Of the process that serves, since nothing was wrong. */
     GROWTH("RSS growth MB", "%,.1f"),
     HEAP_GROWTH("live heap growth MB", "%,.1f"),

@@ -57,6 +57,7 @@ final class Runner<C> {
                 continue;
             }
             say("starting " + entrant.name());
+            List<ProcessHandle> others = ProcessHandle.current().children().toList();
             try {
                 Path own = directory.resolve(entrant.name().replace(' ', '-'));
                 running.put(entrant, entrant.starter().start(Files.createDirectories(own)));
@@ -67,10 +68,22 @@ final class Runner<C> {
                 if (entrant.name().equals(Entrant.OURS)) {
                     throw e;
                 }
+                endAllBut(others);
                 skipped.put(entrant.name(), "did not start: " + e);
                 say("OUT " + entrant.name() + ": " + e);
             }
         }
+    }
+
+    /** What has started of one that did not would run beside the measurements. */
+    private static void endAllBut(List<ProcessHandle> others) {
+        ProcessHandle.current()
+                .children()
+                .filter(child -> !others.contains(child))
+                .forEach(child -> {
+                    child.descendants().forEach(ProcessHandle::destroyForcibly);
+                    child.destroyForcibly();
+                });
     }
 
     private void warmUp(String name, Contender<C> contender) throws IOException, InterruptedException {

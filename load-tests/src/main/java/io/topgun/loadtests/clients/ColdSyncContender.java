@@ -27,6 +27,7 @@ final class ColdSyncContender implements Contender<Integer> {
         ProcessUsage before = server.usage();
         long end = System.nanoTime() + time.toNanos();
         double seconds = 0;
+        double syncedSeconds = 0;
         double bytes = 0;
         double cpuMicros = 0;
         double received = 0;
@@ -34,6 +35,7 @@ final class ColdSyncContender implements Contender<Integer> {
             JsonNode client = ClientScripts.figures(
                     server.clientCommand(), "cold-sync.mjs", "sync", who, server.url(), Integer.toString(rows));
             seconds += client.required("seconds").asDouble();
+            syncedSeconds += client.required("syncedSeconds").asDouble();
             bytes += client.required("bytes").asDouble();
             cpuMicros += client.required("cpuMicros").asDouble();
             received += rows;
@@ -42,6 +44,7 @@ final class ColdSyncContender implements Contender<Integer> {
         return Sample.empty()
                 .with(Metric.RATE, received / seconds)
                 .with(Metric.SECONDS, seconds * rows / received)
+                .with(Metric.SYNCED, syncedSeconds * rows / received)
                 .with(Metric.BYTES, bytes / received)
                 .with(Metric.CLIENT_CPU, cpuMicros / received)
                 .with(before, server.usage(), received);

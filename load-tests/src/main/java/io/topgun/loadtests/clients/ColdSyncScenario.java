@@ -29,7 +29,7 @@ public final class ColdSyncScenario {
                 "cold-sync",
                 rows
                         + " rows of four fields, some 110 bytes as JSON, to a client in a new Node process that keeps them in"
-                        + " memory; operations are rows, from the making of the client until it says that it has all",
+                        + " memory; operations are rows, from the making of the client until it has all and has read each",
                 List.of(rows),
                 List.of(
                         entrant(
@@ -55,8 +55,15 @@ public final class ColdSyncScenario {
                                         + " namespace, and the client there; one query of all, kvStore mem; on disk",
                                 ZeroServer::start,
                                 rows)),
-                List.of(Metric.RATE, Metric.SECONDS, Metric.BYTES, Metric.CLIENT_CPU, Metric.CPU, Metric.MEMORY),
-                List.of(Metric.RATE, Metric.CLIENT_CPU, Metric.CPU, Metric.BYTES),
+                List.of(
+                        Metric.RATE,
+                        Metric.SECONDS,
+                        Metric.SYNCED,
+                        Metric.BYTES,
+                        Metric.CLIENT_CPU,
+                        Metric.CPU,
+                        Metric.MEMORY),
+                List.of(Metric.RATE, Metric.SYNCED, Metric.CLIENT_CPU, Metric.CPU, Metric.BYTES),
                 List.of(
                         Goal.atLeast(3, Metric.RATE, Y_WEBSOCKET, rows),
                         Goal.atLeast(3, Metric.RATE, RXDB, rows),

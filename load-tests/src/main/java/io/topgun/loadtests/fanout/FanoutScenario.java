@@ -85,7 +85,7 @@ public final class FanoutScenario {
                         directory -> new FanoutContender(nodeWs(directory))),
                 new Entrant<>(
                         "node ws shared",
-                        "the same with the frame made once and written to each socket past ws; memory",
+                        "the same with the frame made once and written to each socket past ws, once for all that came together; memory",
                         directory -> new FanoutContender(nodeWs(directory, "shared"))),
                 new Entrant<>(
                         "y-websocket",

@@ -4,6 +4,7 @@ import io.topgun.loadtests.NodeProcess;
 import io.topgun.loadtests.ProcessUsage;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -72,7 +73,6 @@ public final class Daemon implements AutoCloseable {
         long end = System.nanoTime() + START_MAX.toNanos();
         while (!answers(address)) {
             if (!process.isAlive() || System.nanoTime() > end) {
-                close(); // the run goes on without it
                 throw new IOException("Nothing listens at " + address + ":\n" + Files.readString(log));
             }
             Thread.sleep(POLL_MS);
@@ -85,7 +85,6 @@ public final class Daemon implements AutoCloseable {
         long end = System.nanoTime() + atMost.toNanos();
         while (!Files.exists(file)) {
             if (!process.isAlive() || System.nanoTime() > end) {
-                close();
                 throw new IOException("Not ready:\n" + Files.readString(log));
             }
             Thread.sleep(POLL_MS);
@@ -103,6 +102,17 @@ public final class Daemon implements AutoCloseable {
 
     public long pid() {
         return process.pid();
+    }
+
+    /** Sends it and its children a signal, as {@code STOP} or {@code CONT}. */
+    public void signal(String name) {
+        List<String> kill = new ArrayList<>(List.of("kill", "-" + name, Long.toString(process.pid())));
+        process.descendants().forEach(child -> kill.add(Long.toString(child.pid())));
+        try {
+            new ProcessBuilder(kill).start().onExit().join();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What it and its children have used. */

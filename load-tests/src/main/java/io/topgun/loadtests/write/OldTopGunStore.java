@@ -52,10 +52,17 @@ final class OldTopGunStore implements Store {
     /** The server closes connections that are silent, so each turn begins with new ones. */
     @Override
     public List<Connection> connections() throws IOException {
+        server.signal("CONT");
         for (Writer writer : writers) {
             writer.connect();
         }
         return List.copyOf(writers);
+    }
+
+    /** It would go on to sync what it has acknowledged, key by key, on the disk and the processors of who is measured next. */
+    @Override
+    public void rest() {
+        server.signal("STOP");
     }
 
     @Override
@@ -78,6 +85,7 @@ final class OldTopGunStore implements Store {
     @Override
     public void close() throws IOException {
         writers.forEach(Writer::close);
+        server.signal("CONT");
         server.close();
         sockets.close();
     }

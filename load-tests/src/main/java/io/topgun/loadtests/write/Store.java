@@ -17,6 +17,9 @@ interface Store extends AutoCloseable {
     /** The connections, for one run. */
     List<Connection> connections() throws IOException;
 
+    /** The run is over, and others have their turn. */
+    default void rest() {}
+
     /** What the processes that store have used. */
     ProcessUsage usage() throws IOException;
 

@@ -31,6 +31,7 @@ final class StoreContender implements Contender<WriteLoad> {
         Loop.Outcome outcome = loop.run(all.subList(0, Math.min(load.connections(), all.size())));
         ProcessUsage after = store.usage();
         ProcessUsage generatorAfter = ProcessUsage.of(ProcessHandle.current().pid());
+        store.rest();
         double ops = Math.max(1.0, (double) outcome.frames() * load.opsPerFrame());
         if (load.pace() == WriteLoad.Pace.CLOSED) {
             framesPerSecond.put(load.opsPerFrame(), outcome.frames() / outcome.seconds());
