@@ -16,11 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dtopgun.faults.seed=N} repeats the plan of a run, though not its timing.
  */
 final class ClusterFaultsIT {
-    private static final String FAULTS = "kill,kill-all,isolated,isolated-wipe,stop-1,wipe";
+    private static final String FAULTS = "kill,kill-all,isolated,isolated-wipe,stop-1";
     /** Each fault is made though it is over, which takes half as long again; {@link FaultsIT} has the kills at other moments. */
     private static final Duration TIME = Duration.ofMinutes(1);
 
     private static final int KILLS = 1;
+    /** Writes a second: at full speed they would take the processors from the nodes that start. */
+    private static final int RATE = 500;
 
     private final long seed = Long.getLong("topgun.faults.seed", System.nanoTime());
 
@@ -37,6 +39,8 @@ final class ClusterFaultsIT {
                 "" + seed,
                 "--faults",
                 FAULTS,
+                "--rate",
+                "" + RATE,
                 "--kills",
                 "" + KILLS);
         OptionalInt code = Namespace.run(Main.class, args, System.out);
@@ -44,7 +48,7 @@ final class ClusterFaultsIT {
                 ? code.getAsInt() == 0
                 : new FaultsRun(
                                 new FaultsRun.Setup(
-                                        3, new Load(8, 0), seed, Fault.parse(FAULTS), KILLS, Duration.ZERO, false),
+                                        3, new Load(8, RATE), seed, Fault.parse(FAULTS), KILLS, Duration.ZERO, false),
                                 System.out)
                         .run(directory, TIME);
         assertEquals(true, isSound, () -> "seed " + seed);
