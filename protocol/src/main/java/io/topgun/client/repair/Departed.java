@@ -14,7 +14,9 @@ import java.util.Optional;
  */
 final class Departed {
     /** For each of the partitions: of a whole selection some 17,000. */
-    static final int KEYS_MAX = 64;
+    private static final int KEYS_MAX = 64;
+    /** While chunks may be on their way: a large one from another node is overtaken by all that changes meanwhile. */
+    private static final int CATCHING_UP_KEYS_MAX = 10_000;
 
     private final Selection selection;
     /** The oldest first. */
@@ -45,7 +47,11 @@ final class Departed {
                 before.filter(was -> was.isWhole && staysWhole(was.cell, cell)).isPresent();
         entries.remove(key);
         entries.put(key, new Left(cell, isWhole));
-        if (entries.size() > KEYS_MAX) {
+    }
+
+    /** Forgets the oldest of too many. */
+    void trim(boolean isCaughtUp) {
+        while (entries.size() > (isCaughtUp ? KEYS_MAX : CATCHING_UP_KEYS_MAX)) {
             entries.pollFirstEntry();
         }
     }

@@ -89,6 +89,7 @@ public final class Slice {
     public void reach(Position reached) {
         position = Optional.of(reached);
         caughtUp = true;
+        departed.ifPresent(left -> left.trim(true));
     }
 
     /** Live changes leave the position where it is, as after the end of a connection. */
@@ -134,6 +135,7 @@ public final class Slice {
         if (departed.isPresent()) {
             if (!departed.get().isSelected(cell)) {
                 departed.get().put(key, get(key), cell);
+                departed.get().trim(caughtUp);
                 remove(key);
                 return;
             }
