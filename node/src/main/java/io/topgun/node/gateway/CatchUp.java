@@ -20,6 +20,7 @@ final class CatchUp {
     private final long subId;
     private final Set<String> maps;
     private final Map<Integer, Position> positions;
+    private final Cursor withoutPosition;
     private final BitSet done = new BitSet(Partitions.COUNT);
     /** Partitions that got another source meanwhile: the whole session compares those, so they are not read for this subscription. */
     private final BitSet compared = new BitSet(Partitions.COUNT);
@@ -34,11 +35,13 @@ final class CatchUp {
      * A subscription of which nothing was read.
      *
      * @param positions the client's position of each partition it has state of
+     * @param mayHaveCells whether it may get cells that it did not know of when it stated them, which a read from the start would leave there
      */
-    CatchUp(long subId, Set<String> maps, Map<Integer, Position> positions) {
+    CatchUp(long subId, Set<String> maps, Map<Integer, Position> positions, boolean mayHaveCells) {
         this.subId = subId;
         this.maps = Set.copyOf(maps);
         this.positions = positions;
+        this.withoutPosition = mayHaveCells ? Cursor.NOWHERE : Cursor.START;
     }
 
     long subId() {
@@ -61,7 +64,7 @@ final class CatchUp {
     Cursor start(int partition, Source source, Grid grid) {
         Position position = positions.get(partition);
         if (position == null) {
-            return Cursor.START;
+            return withoutPosition;
         }
         return isAt(partition, position, source, grid) ? Cursor.at(position.seq()) : Cursor.NOWHERE;
     }

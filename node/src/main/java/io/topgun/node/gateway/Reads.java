@@ -8,11 +8,9 @@ import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
-import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Position;
 import io.topgun.protocol.Prefixes;
-import io.topgun.protocol.Selection;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,6 +42,9 @@ final class Reads {
     private final Map<Long, CatchUp> catchingUp = new LinkedHashMap<>();
     private final WaitingFetches fetches = new WaitingFetches();
     private final Questions questions;
+    /** Partitions of whose new source the client is still to get the digests. */
+    private final BitSet unannounced = new BitSet(0);
+
     private SourceTable sources = SourceTable.NONE;
     private long nextTag;
     private boolean stopped;
@@ -62,7 +63,7 @@ final class Reads {
     long begin(long subId, Set<String> wanted, Map<Integer, Position> positions) {
         long tag = nextTag++;
         tags.put(subId, tag);
-        waitingForHub.put(tag, new CatchUp(subId, wanted, positions));
+        waitingForHub.put(tag, new CatchUp(subId, wanted, positions, subscriptions.haveEnded(wanted)));
         return tag;
     }
 
@@ -71,6 +72,9 @@ final class Reads {
         CatchUp catchUp = waitingForHub.remove(tag);
         if (catchUp != null) {
             catchingUp.put(tag, catchUp);
+            if (subscriptions.tell(catchUp.maps())) {
+                outbox.letGo(); // what waits is from before
+            }
             catchUp.leaveOut(sources, grid); // not before: what changed until now is in the ends of the logs
             endIfDone(catchUp);
         }
@@ -91,7 +95,8 @@ final class Reads {
             if (compare) {
                 waitingForHub.values().forEach(catchUp -> catchUp.forgetPosition(partition));
             }
-            outbox.onSource(partition, compare && now.of(partition).isPresent());
+            unannounced.set(partition, compare && now.of(partition).isPresent());
+            outbox.onSource(partition, unannounced.get(partition));
         });
         readOn();
     }
@@ -119,16 +124,8 @@ final class Reads {
                         .isPresent());
     }
 
-    /**
-     * A subscription ends: nothing more is asked for it, and what was asked is not passed on.
-     *
-     * @param unused the maps that no other one has
-     */
-    void end(long subId, Set<String> unused) {
-        if (unused.stream().anyMatch(Selection::isName)) {
-            // Opened again it would be given what waits, and has perhaps left it meanwhile without a word.
-            outbox.letGo();
-        }
+    /** A subscription ends: nothing more is asked for it, and what was asked is not passed on. */
+    void end(long subId) {
         long tag = Objects.requireNonNull(tags.remove(subId));
         waitingForHub.remove(tag);
         catchingUp.remove(tag);
@@ -198,6 +195,8 @@ final class Reads {
             switch (asked.get().purpose()) {
                 case Purpose.Behind behind -> onReadBehind(behind, reply, ref);
                 case Purpose.Begin begin -> onReadToBegin(begin.catchUp(), reply, ref);
+                // Those were lost, and this names no store: it is asked again behind them.
+                case Purpose.Fetch early when unannounced.get(reply.partition()) -> {}
                 case Purpose.Fetch fetch -> {
                     questions.isDone(reply, 1);
                     outbox.add(CatchUp.toMessage(fetch.subId(), reply, ref));
@@ -226,7 +225,7 @@ final class Reads {
 
     private void onChunkBehind(Purpose.Behind behind, ReadReply.Chunk chunk, int ref) {
         int partition = chunk.partition();
-        if (!behind.maps().containsAll(subscriptions.maps())) {
+        if (!behind.maps().containsAll(subscriptions.told())) {
             // A DELTA is whole for all maps, and this lacks what changed in one that was opened since.
             askBehind(partition, behind.from(), behind.clientSeq());
             return;
@@ -239,14 +238,7 @@ final class Reads {
             // Also before, or what was removed and forgotten would outrank what is there now as another kind.
             outbox.add(new Message.Frontier(partition, ref, seq, chunk.frontierMs()));
         }
-        // Of a selection that waits for the hub nobody would tell what leaves it.
-        List<Entry> entries = waitingForHub.isEmpty()
-                ? chunk.entries()
-                : chunk.entries().stream()
-                        .filter(entry ->
-                                !subscriptions.with(entry.map()).stream().allMatch(this::isWaitingForHub))
-                        .toList();
-        outbox.add(new Message.Delta(partition, ref, seq, entries));
+        outbox.add(new Message.Delta(partition, ref, seq, chunk.entries()));
         if (chunk.more()) {
             questions.hold(new Question(partition, new Purpose.Behind(behind.maps(), chunk.next(), seq)));
             return;
@@ -263,6 +255,7 @@ final class Reads {
 
     private void readAgainDone(int partition) {
         outbox.readAgainDone(partition);
+        unannounced.clear(partition);
         for (CatchUp catchUp : List.copyOf(catchingUp.values())) {
             catchUp.onCompared(partition);
             endIfDone(catchUp);
@@ -361,7 +354,7 @@ final class Reads {
     }
 
     private void askBehind(int partition, Cursor from, long clientSeq) {
-        Set<String> maps = Set.copyOf(subscriptions.maps());
+        Set<String> maps = Set.copyOf(subscriptions.told());
         if (maps.isEmpty()) {
             readAgainDone(partition);
         } else {

@@ -105,7 +105,7 @@ final class Session {
         if (closing.isEmpty() && outbox.mayGather() && reads.awaitAnswersOfThisNode()) {
             return Optional.empty();
         }
-        Optional<byte[]> frame = outbox.poll(subscriptions.maps());
+        Optional<byte[]> frame = outbox.poll(subscriptions.told());
         reads.readOn();
         return frame;
     }
@@ -287,7 +287,7 @@ final class Session {
 
     private void onUnsubscribe(Message.Unsubscribe unsubscribe) {
         subscriptions.end(unsubscribe.subId()).ifPresent(unused -> {
-            reads.end(unsubscribe.subId(), unused);
+            reads.end(unsubscribe.subId());
             grid.noInterest(subscriber, unused);
         });
     }
@@ -315,7 +315,7 @@ final class Session {
     }
 
     void onChanges(SharedFrame frame) {
-        Set<String> maps = subscriptions.maps();
+        Set<String> maps = subscriptions.told();
         boolean isWhole = maps.containsAll(frame.maps());
         if (isWhole && areOfTheirSources(frame.deltas())) {
             outbox.add(frame);

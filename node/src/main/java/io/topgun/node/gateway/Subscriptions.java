@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,11 @@ final class Subscriptions {
     private final Map<String, Integer> uses = new HashMap<>();
 
     private final Set<String> all = Collections.unmodifiableSet(uses.keySet());
+    private final Set<String> told = new HashSet<>();
+    private final Set<String> toldView = Collections.unmodifiableSet(told);
+    /** The last selections that were told and are no more, as many as may end at once. */
+    private final LinkedHashSet<String> ended = new LinkedHashSet<>();
+
     private int mapCount;
     private int selectionCount;
 
@@ -50,6 +56,28 @@ final class Subscriptions {
     /** The maps of all subscriptions, as they are at any time. */
     Set<String> maps() {
         return all;
+    }
+
+    /**
+     * The maps whose changes are passed on, as they are at any time: from when the hub tells every one of them. Of a selection an earlier
+     * one could bring an entry, and nobody would tell that it has left.
+     */
+    Set<String> told() {
+        return toldView;
+    }
+
+    /** The hub tells every change of these maps from now on; returns whether one of them is a selection that was not told so far. */
+    boolean tell(Set<String> maps) {
+        boolean isNewSelection = false;
+        for (String map : maps) {
+            isNewSelection |= told.add(map) && Selection.isName(map);
+        }
+        return isNewSelection;
+    }
+
+    /** Whether changes of one of these selections may be on their way to the client still, from before it ended. */
+    boolean haveEnded(Set<String> maps) {
+        return maps.stream().anyMatch(ended::contains);
     }
 
     /** The subscriptions that a map is in. */
@@ -82,8 +110,18 @@ final class Subscriptions {
         for (String map : maps) {
             if (uses.computeIfPresent(map, (name, count) -> count == 1 ? null : count - 1) == null) {
                 unused.add(map);
+                tellNoMore(map);
             }
         }
         return unused;
+    }
+
+    private void tellNoMore(String map) {
+        if (told.remove(map) && Selection.isName(map)) {
+            ended.addLast(map);
+            if (ended.size() > SELECTIONS_MAX) {
+                ended.removeFirst();
+            }
+        }
     }
 }

@@ -274,6 +274,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         List<Waiting> still = new ArrayList<>();
         for (Waiting one : waiting) {
             if (uplinks.cover(one.maps())) {
+                tellGathered(); // what was forwarded before the promise is not to be taken for promised
                 one.subscriber().onInterest(one.tag(), table);
             } else {
                 still.add(one);

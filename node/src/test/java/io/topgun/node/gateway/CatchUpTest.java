@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class CatchUpTest {
     @Test
     void shouldReadEveryPartitionOnce() {
-        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of());
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), false);
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             assertEquals(OptionalInt.of(partition), catchUp.next());
             assertFalse(catchUp.isDone());
@@ -25,7 +25,7 @@ class CatchUpTest {
 
     @Test
     void shouldLeaveAPartitionThatIsComparedToTheComparison() {
-        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of());
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), false);
         catchUp.onCompared(0);
         assertEquals(OptionalInt.of(0), catchUp.next(), "the comparison began before this subscription");
         catchUp.compare(1);

@@ -68,7 +68,7 @@ class NodeGridTest {
     }
 
     private Cursor start(Position position, int ref) {
-        return new CatchUp(1, Set.of("m"), Map.of(PARTITION, position)).start(PARTITION, source(ref), grid);
+        return new CatchUp(1, Set.of("m"), Map.of(PARTITION, position), false).start(PARTITION, source(ref), grid);
     }
 
     private Source source(int ref) {
@@ -88,7 +88,7 @@ class NodeGridTest {
 
     @Test
     void shouldCompareWhatTheClientMayHaveGivenUp() {
-        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(0, new Position(77, 3, 5)));
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(0, new Position(77, 3, 5)), false);
         catchUp.forgetPosition(0);
         catchUp.forgetPosition(1);
         assertEquals(Cursor.NOWHERE, catchUp.start(0, source(0), grid));

@@ -1,6 +1,5 @@
 package io.topgun.node.gateway;
 
-import static io.topgun.node.gateway.Changes.change;
 import static io.topgun.node.gateway.Changes.entry;
 import static io.topgun.node.gateway.Changes.frame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -239,16 +239,25 @@ class SessionResumeTest {
         assertEquals(Cursor.NOWHERE, ((PartitionReplica.Read) peer.asked.get(1).question()).from());
     }
 
-    /** It may have left the selection in between, of which nobody would tell. */
+    /** BUCKETS names no store: the client would take the cells of the new one, and the position in the one before. */
     @Test
-    void shouldNotTellOfASelectionThatIsOpenedAgainWhatWaitedBefore() {
-        String selection = "m?{\"list\":\"todo\"}";
-        peer.subscribed(1, selection);
-        peer.session.onChanges(frame(change(0, 9, entry(selection, "k", 1))));
-        peer.receive(new Message.Unsubscribe(1));
-        peer.subscribe(2, List.of(selection), Map.of());
-        List<Message> told = peer.pollAll();
+    void shouldAnswerNoFetchFromAnotherStoreInFrontOfItsDigest() {
+        peer.subscribed(1, "m");
+        peer.switchTo(0, Optional.of(SessionPeer.other(1)));
+        peer.asked.removeFirst(); // lost
+        peer.receive(new Message.Fetch(1, "m", 0, 0, List.of(0), OptionalInt.empty()));
+        long tag = ((PartitionReplica.ReadBuckets) peer.asked.removeFirst().question()).tag();
+        peer.pollAll();
+        peer.session.onRead(new ReadReply.Buckets(tag, 0, "m", 0, List.of(0), List.of()));
+        assertEquals(List.of(), peer.pollAll());
+        peer.session.askAgain();
+        peer.session.askAgain();
+        tag = ((PartitionReplica.Read) peer.asked.removeFirst().question()).tag();
+        peer.session.onRead(new ReadReply.Digests(tag, 0, "m", 4, 0, 8, new long[1], 0));
+        tag = ((PartitionReplica.ReadBuckets) peer.asked.removeFirst().question()).tag();
+        peer.session.onRead(new ReadReply.Buckets(tag, 0, "m", 0, List.of(0), List.of()));
         assertEquals(
-                List.of(), told.stream().filter(Message.Delta.class::isInstance).toList());
+                List.of(Message.Digest.class, Message.Buckets.class),
+                peer.pollAll().stream().map(Object::getClass).toList());
     }
 }

@@ -148,6 +148,18 @@ class HubGatheringTest {
         assertEquals(List.of(2), listener.frames);
     }
 
+    /** It may have what entered a selection of which the other node had promised nothing yet. */
+    @Test
+    void shouldTellWhatWasForwardedBeforeAPromiseInFrontOfTheInterest() {
+        Hubs.Listener listener = listenerOfAnotherNode();
+        a.inHand.add(9, 1);
+        a.run(new Hub.Interest(listener, 2, Set.of("n")));
+        b.publish(change(3, 7, "m", "n"));
+        hubs.settle();
+        assertEquals(List.of(1L, 2L), listener.interests);
+        assertEquals(List.of(7L), listener.seqs());
+    }
+
     @Test
     void shouldForwardWhatWaitsBeforeItConfirmsAgainWhatIsWanted() {
         Hubs.Listener listener = listenerOfAnotherNode();

@@ -1,0 +1,108 @@
+package io.topgun.node.gateway;
+
+import static io.topgun.node.gateway.Changes.change;
+import static io.topgun.node.gateway.Changes.entry;
+import static io.topgun.node.gateway.Changes.frame;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.topgun.node.partition.Cursor;
+import io.topgun.node.partition.PartitionReplica;
+import io.topgun.protocol.Entry;
+import io.topgun.protocol.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Nobody is told that an entry has entered a selection unless he will be told that it leaves: a read from the start takes nothing away. */
+class SessionSelectionsTest {
+    private static final String NEW = "jobs?{\"state\":\"new\"}";
+    private static final String RUNNING = "jobs?{\"state\":\"running\"}";
+
+    private final SessionPeer peer = new SessionPeer(1_000, 1_000, 4);
+    private final List<Long> waitingForHub = new ArrayList<>();
+
+    @BeforeEach
+    void readNewJobs() {
+        peer.subscribed(1, NEW);
+        peer.told = waitingForHub::add;
+    }
+
+    /** One change has both, where somebody else reads the other selection. */
+    private void startJob() {
+        peer.session.onChanges(frame(change(0, 9, entry(NEW, "job", 1), entry(RUNNING, "job", 1))));
+    }
+
+    private List<String> mapsOfDeltas() {
+        return peer.pollAll().stream()
+                .filter(Message.Delta.class::isInstance)
+                .flatMap(delta -> ((Message.Delta) delta).entries().stream())
+                .map(Entry::map)
+                .toList();
+    }
+
+    private PartitionReplica.Read firstRead() {
+        return (PartitionReplica.Read) peer.asked.removeFirst().question();
+    }
+
+    @Test
+    void shouldTellNothingOfOneForWhichTheHubHasNotAnswered() {
+        peer.subscribe(2, List.of(RUNNING), Map.of());
+        startJob();
+        assertEquals(List.of(NEW), mapsOfDeltas());
+    }
+
+    @Test
+    void shouldReadAgainWhatHasWaitedForTheSocketSinceBefore() {
+        startJob();
+        peer.subscribe(2, List.of(RUNNING), Map.of());
+        peer.tellInterest(waitingForHub.getFirst());
+        assertEquals(List.of(), mapsOfDeltas());
+        PartitionReplica.Read again = firstRead();
+        assertEquals(Cursor.at(8), again.from());
+        assertEquals(Set.of(NEW, RUNNING), again.maps());
+    }
+
+    @Test
+    void shouldPassOnNothingThatWasReadBefore() {
+        peer.subscribe(2, List.of(RUNNING), Map.of());
+        for (int seq = 1; peer.asked.isEmpty(); seq++) { // until they are too many, and are let go
+            for (int i = 0; i < 100; i++) {
+                peer.session.onChanges(frame(change(0, seq * 100L + i, entry(NEW, "job", 1))));
+            }
+            peer.pollAll();
+        }
+        PartitionReplica.Read early = firstRead();
+        peer.tellInterest(waitingForHub.getFirst());
+        peer.session.onRead(SessionPeer.chunk(early, 0, 1_000, List.of(entry(RUNNING, "job", 1))));
+        assertEquals(List.of(), mapsOfDeltas());
+    }
+
+    @Test
+    void shouldNotTellOfOneThatIsOpenedAgainWhatWaitedBefore() {
+        startJob();
+        peer.receive(new Message.Unsubscribe(1));
+        peer.subscribe(2, List.of(NEW), Map.of());
+        peer.tellInterest(waitingForHub.getFirst());
+        assertEquals(List.of(), mapsOfDeltas());
+    }
+
+    /** What was on its way then reaches a client that has opened it anew, and has said that it has nothing. */
+    @Test
+    void shouldCompareOneThatIsOpenedAgain() {
+        peer.receive(new Message.Unsubscribe(1));
+        peer.subscribe(2, List.of(NEW), Map.of());
+        peer.tellInterest(waitingForHub.getFirst());
+        assertEquals(Cursor.NOWHERE, firstRead().from());
+    }
+
+    @Test
+    void shouldReadAnotherOneFromTheStart() {
+        peer.receive(new Message.Unsubscribe(1));
+        peer.subscribe(2, List.of(RUNNING), Map.of());
+        peer.tellInterest(waitingForHub.getFirst());
+        assertEquals(Cursor.START, firstRead().from());
+    }
+}
