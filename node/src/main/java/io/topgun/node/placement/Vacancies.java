@@ -167,7 +167,20 @@ public final class Vacancies {
             }
         }
         lacking = lacked;
-        return missing;
+        // Sharding places one slot at a time, in an order of its own, and a node that leaves does not wait for long.
+        List<Slot> first = missing.stream()
+                .filter(slot -> isAboutToGo(slot.partition(), view, slots))
+                .toList();
+        return first.isEmpty() ? missing : first;
+    }
+
+    /** Whether a partition is live on nodes that leave, and has no slot on any other. */
+    private static boolean isAboutToGo(int partition, ClusterView view, Slots slots) {
+        return view.count(partition, ReplicaState.LIVE::equals) > 0
+                && view.nodes().stream()
+                        .allMatch(node -> node.isLeaving()
+                                || (slots.of(node, partition) < 0
+                                        && !node.replicas().of(partition).isRunning()));
     }
 
     /** Whether a partition lacked a slot at the last look. Safe to be asked from any thread. */

@@ -8,6 +8,7 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What is to be started as nodes come and go. */
@@ -109,6 +110,24 @@ class VacanciesTest extends SeenNodes {
         nodes.remove(2);
         nodes.remove(3);
         assertEquals(Set.of(1), missing());
+    }
+
+    @Test
+    void shouldBeginWithWhatOnlyNodesHaveThatLeave() {
+        node(1, 1, true, ReplicaState.LIVE, 0);
+        live(2, 1);
+        empty(3);
+        missWhatOthersHave(2);
+        assertEquals(Set.of(Partitions.COUNT - 1), partitionsToStart());
+        live(2, 1);
+        assertEquals(Partitions.COUNT, partitionsToStart().size());
+    }
+
+    private Set<Integer> partitionsToStart() {
+        vacancies.observe(view(), nowMs);
+        return vacancies.missing(view(), node -> true, this::slot).stream()
+                .map(Slot::partition)
+                .collect(Collectors.toSet());
     }
 
     @Test
