@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Who is in the cluster and has what, as one node sees it: in words for people, in JSON for programs.
@@ -20,27 +21,29 @@ import java.util.function.Predicate;
 public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** Partitions with fewer live replicas than there can be. */
+    /** Partitions with fewer live replicas than there can be, on nodes that answer and stay: who stops the next one counts on these. */
     List<Integer> underReplicated() {
-        return partitions(live -> live < wanted());
+        return partitions(node -> node.isReachable() && !node.isLeaving(), wanted());
     }
 
     private List<Integer> withoutReplica() {
-        return partitions(live -> live == 0);
+        return partitions(NodeInfo::isReachable, 1);
     }
 
     private int wanted() {
         return Math.min(replicas, view.nodes().size());
     }
 
-    private List<Integer> partitions(Predicate<Integer> live) {
-        List<Integer> partitions = new ArrayList<>();
-        for (int partition = 0; partition < Partitions.COUNT; partition++) {
-            if (live.test(view.count(partition, state -> state == ReplicaState.LIVE))) {
-                partitions.add(partition);
-            }
-        }
-        return partitions;
+    /** Those that are live on fewer than so many such nodes. */
+    private List<Integer> partitions(Predicate<NodeInfo> such, int least) {
+        List<NodeInfo> nodes = view.nodes().stream().filter(such).toList();
+        return IntStream.range(0, Partitions.COUNT)
+                .filter(partition -> nodes.stream()
+                                .filter(node -> node.replicas().of(partition) == ReplicaState.LIVE)
+                                .count()
+                        < least)
+                .boxed()
+                .toList();
     }
 
     /** As text of several lines. */
@@ -74,6 +77,13 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
         } else {
             text.append(few.size()).append(" of ").append(Partitions.COUNT).append(" partitions have fewer than ");
             text.append(wanted()).append(" live replicas: ").append(ranges(few)).append('\n');
+        }
+        if (wanted() < replicas) {
+            text.append("For ")
+                    .append(replicas)
+                    .append(" replicas the cluster lacks ")
+                    .append(replicas - wanted());
+            text.append(replicas - wanted() == 1 ? " node.\n" : " nodes.\n");
         }
         return text.toString();
     }

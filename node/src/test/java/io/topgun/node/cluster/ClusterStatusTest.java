@@ -30,7 +30,17 @@ class ClusterStatusTest {
                 http://127.0.0.1:8080 (asked): 271 live
                 http://127.0.0.2:8080: 271 live
                 All 271 partitions have 2 live replicas.
-                """, status(3, node(1, true, ALL_LIVE), node(2, true, ALL_LIVE)).inWords());
+                """, status(2, node(1, true, ALL_LIVE), node(2, true, ALL_LIVE)).inWords());
+    }
+
+    /** Who restarts or empties one node after the other goes on by this. */
+    @Test
+    void shouldNotSaySoWhileANodeIsGoneOrSilentOrLeaves() {
+        NodeInfo first = node(1, true, ALL_LIVE);
+        assertTrue(status(2, first).inWords().endsWith("For 2 replicas the cluster lacks 1 node.\n"));
+        String few = "271 of 271 partitions have fewer than 2 live replicas: 0-270\n";
+        assertTrue(status(2, first, node(2, false, ALL_LIVE)).inWords().endsWith(few));
+        assertTrue(status(2, first, node(2, true, ALL_LIVE).leaving()).inWords().endsWith(few));
     }
 
     @Test
@@ -41,10 +51,10 @@ class ClusterStatusTest {
         Replicas others = ALL_LIVE.with(9, ReplicaState.ABSENT);
         assertEquals("""
                 http://127.0.0.1:8080 (asked): 268 live, 2 catching up, 1 on disk only
-                http://127.0.0.2:8080: not reachable, 270 live
+                http://127.0.0.2:8080: 270 live
                 No live replica: 9
                 3 of 271 partitions have fewer than 2 live replicas: 3-4, 9
-                """, status(2, node(1, true, some), node(2, false, others)).inWords());
+                """, status(2, node(1, true, some), node(2, true, others)).inWords());
     }
 
     @Test
@@ -57,7 +67,8 @@ class ClusterStatusTest {
         assertEquals("""
                 http://127.0.0.1:8080 (asked): leaving, 270 live, 1 on disk only; takes no writes: no space
                 No live replica: 9; 1 wait up to 10 min for 127.0.0.2:7270
-                1 of 271 partitions have fewer than 1 live replicas: 9
+                271 of 271 partitions have fewer than 1 live replicas: 0-270
+                For 2 replicas the cluster lacks 1 node.
                 """, status.inWords());
         JsonNode json = new ObjectMapper().readTree(status.inJson());
         assertEquals("no space", json.get("nodes").get(0).get("fault").textValue());
@@ -71,7 +82,7 @@ class ClusterStatusTest {
         Replicas some = ALL_LIVE.with(3, ReplicaState.NEW);
         JsonNode json = new ObjectMapper()
                 .readTree(
-                        status(2, node(1, true, some), node(2, false, ALL_LIVE)).inJson());
+                        status(2, node(1, true, some), node(2, true, ALL_LIVE)).inJson());
         assertEquals(2, json.get("nodes").size());
         assertEquals(270, json.get("nodes").get(0).get("live").intValue());
         assertTrue(json.get("nodes").get(0).get("reachable").booleanValue());
