@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param addresses of nodes, as {@code http://127.0.0.1:8080}, tried in turn; behind them those that the node tells which was reached last
  * @param token gives one of the nodes' {@code topgun.auth.tokens}, if they want one, or a signed one. It is asked whenever a node is
  *     reached, and for each request of a lock; again if it throws or takes longer than 3 s, or 10 s where no other node is left to try. A lock
- *     that is held goes on with the one before meanwhile. It must return, as it has a thread until then
+ *     that is held goes on with the one before meanwhile. It runs on a thread of its own, and must return
  * @param ack what a write must have reached to count as done; empty: the server's default
  * @param mapper turns values into those of the grid, which are JSON's and bytes: a Jackson 2 one, by default with {@code java.time} and
  *     {@code Optional}; with other modules it takes more types

@@ -21,6 +21,7 @@ final class LockOwner {
     private static final int TRIES = 3;
 
     private static final long PAUSE_MS = 200;
+    private static final long FIRST_TOKEN_WITHIN_MS = 3_000;
     private static final long TOKEN_WITHIN_MS = 500;
 
     private final Supplier<List<URI>> nodes;
@@ -101,8 +102,11 @@ final class LockOwner {
             fetchToken(Math.min(TOKEN_WITHIN_MS, withinMs / 2));
             startNanos = isFirst ? System.nanoTime() : startNanos;
             response = NodeHttp.send(node, method, resource + parameters, token);
-        } catch (ExecutionException | IllegalArgumentException e) { // whatever the application's throws, or gives
-            return LockAnswer.unknown("There is no token: " + e.getMessage());
+        } catch (ExecutionException
+                | TimeoutException
+                | IllegalArgumentException e) { // whatever the application's throws, or gives
+            return LockAnswer.unknown(
+                    "There is no token: " + (e instanceof TimeoutException ? "it is late" : e.getMessage()));
         }
         try {
             long leftMs = withinMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
@@ -117,21 +121,26 @@ final class LockOwner {
         }
     }
 
-    /** One to acquire with is waited for. A later one only so long, as the lease runs meanwhile and the one before may still be good. */
-    private void fetchToken(long withinMs) throws InterruptedException, ExecutionException {
+    /**
+     * One to acquire with is waited for longer, but the lease counts from before that. A later one only so long, as the one before may
+     * still be good. One that is late is for the next request.
+     */
+    private void fetchToken(long withinMs) throws InterruptedException, ExecutionException, TimeoutException {
         if (tokens.isEmpty()) {
             return;
         }
         if (fetching.isDone()) {
-            fetching = CompletableFuture.runAsync(
-                    () -> token = tokens.map(Supplier::get),
-                    task -> Locks.thread(task).start());
+            try {
+                fetching = CompletableFuture.runAsync(
+                        () -> token = tokens.map(Supplier::get),
+                        task -> Locks.thread(task).start());
+            } catch (OutOfMemoryError e) { // the process may have no more threads, which is not to end that of the hold
+                fetching = CompletableFuture.failedFuture(e);
+            }
         }
         try {
-            fetching.get(token.isEmpty() ? Long.MAX_VALUE : withinMs, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            // It is for the next request.
-        } catch (ExecutionException e) {
+            fetching.get(token.isEmpty() ? FIRST_TOKEN_WITHIN_MS : withinMs, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
             if (token.isEmpty()) {
                 throw e;
             }

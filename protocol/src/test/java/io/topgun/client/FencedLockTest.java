@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -172,6 +173,19 @@ class FencedLockTest {
         hold.close();
         assertFalse(nodes.isHeld(NAME));
         tokens.release();
+    }
+
+    /** As where the function takes a monitor that who acquires has. */
+    @Test
+    @Tag("slow")
+    void shouldNotBeWaitedForWithoutEndWhenNoTokenComes() {
+        Semaphore tokens = new Semaphore(0);
+        Supplier<String> never = () -> {
+            tokens.acquireUninterruptibly();
+            return LockNodes.TOKEN;
+        };
+        assertEquals(ErrorCode.NOT_PERSISTED, refusal(locks(never, LEASE_MS).get(NAME)));
+        tokens.release(Integer.MAX_VALUE);
     }
 
     /** As by a parallel stream that runs under the lock. */
