@@ -9,10 +9,10 @@ public final class OpenFiles {
 
     private OpenFiles() {}
 
-    /** Connections that this process may have: as many as a node with the same limit takes. */
+    /** Connections that this process may have: a node with the same limit takes three quarters of it, and keeps some for probes. */
     public static int connectionsMax() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? (int) Math.min(Integer.MAX_VALUE, unix.getMaxFileDescriptorCount() / 4 * 3)
+                ? (int) Math.min(Integer.MAX_VALUE, unix.getMaxFileDescriptorCount() / 10 * 7)
                 : UNKNOWN;
     }
 }

@@ -1,11 +1,11 @@
 package io.topgun.node;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.topgun.protocol.Message;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +21,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The node's port as HTTP/1.1 and the rules of its connections, over a real socket. */
 @Timeout(60)
 class HttpServerIT {
-    private static final int CONNECTIONS_MAX = 4;
+    private static final int CONNECTIONS_MAX = 100;
     private static final byte[] LARGE = new byte[32 << 20];
     /** More than the kernel holds of both directions. */
     private static final int UNREAD_BYTES_MAX = 16 << 20;
@@ -333,28 +334,35 @@ class HttpServerIT {
 
     @Test
     void shouldTakeConnectionsUpToTheLimitAndMoreOnceThereIsRoom() throws Exception {
-        try (RawPeer first = RawPeer.greeted(node.port(), "one");
-                RawPeer second = RawPeer.greeted(node.port(), "two");
-                RawPeer third = RawPeer.greeted(node.port(), "three")) {
-            try (Socket fourth = connect();
-                    Socket late = connect()) {
-                send(fourth, get("/health/live"));
-                assertTrue(head(fourth.getInputStream()).startsWith("HTTP/1.1 200"));
-                send(late, get("/health/live"));
+        List<Socket> open = new ArrayList<>();
+        try {
+            while (open.size() < CONNECTIONS_MAX) {
+                open.add(connect());
+                assertTrue(live(open.getLast()).startsWith("HTTP/1.1 200"));
+            }
+            try (Socket late = connect()) {
                 late.setSoTimeout(500);
-                assertThrows(
-                        SocketTimeoutException.class,
-                        () -> late.getInputStream().read());
-                fourth.shutdownOutput();
+                assertThrows(SocketTimeoutException.class, () -> live(late));
+                open.getFirst().shutdownOutput();
                 late.setSoTimeout(30_000);
                 assertTrue(head(late.getInputStream()).startsWith("HTTP/1.1 200"));
             }
-            for (RawPeer peer : List.of(first, second, third)) {
-                peer.send(new Message.Ping(3));
-                while (!(peer.next().orElseThrow() instanceof Message.Pong)) {
-                    // the node may have asked whether it is there
-                }
+            // The last place is for probes, and a client is to try another node.
+            assertThrows(IOException.class, () -> RawPeer.greeted(node.port(), "one"));
+            assertTrue(live(open.getLast()).startsWith("HTTP/1.1 200"));
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
             }
         }
+        await().ignoreExceptions()
+                .untilAsserted(() -> RawPeer.greeted(node.port(), "two").close());
+    }
+
+    private static String live(Socket socket) throws IOException {
+        send(socket, get("/health/live"));
+        String head = head(socket.getInputStream());
+        body(head, socket.getInputStream());
+        return head;
     }
 }

@@ -4,10 +4,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/** Accepts no more connections than a port may have at a time; the others wait in the kernel's queue. Confined to the port's loop. */
+/** Accepts no more connections than a port may have at a time; the others wait in the kernel's queue. Counted on the port's loop. */
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private final int max;
-    private int count;
+    private volatile int count;
 
     /** @param filesMax files that the process may have open: a store that finds none for itself takes no more writes */
     ConnectionLimit(int max, long filesMax) {
@@ -21,6 +21,12 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         port.fireChannelRead(accepted);
     }
 
+    /** Whether the last hundredth is begun, which is for probes and operators: a node that answers no probe is killed. */
+    boolean isNearlyReached() {
+        return count > max - max / 100;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
     private void add(ChannelHandlerContext port, int more) {
         count += more;
         port.channel().config().setAutoRead(count < max);

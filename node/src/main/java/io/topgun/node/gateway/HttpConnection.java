@@ -12,6 +12,7 @@ import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -49,6 +50,9 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> implements OpenConnections.Connection {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final String SYNC = "/sync";
+    private static final Refusal FULL = new Refusal(
+            HttpResponseStatus.SERVICE_UNAVAILABLE,
+            "This node has as many clients as topgun.http.connections-max lets it have.\n");
     /** Nothing here takes a body. */
     private static final int BODY_BYTES_MAX = 1 << 12;
 
@@ -67,7 +71,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean ended;
 
     /** What all connections of a node have in common. */
-    record Shared(ActorSystem<?> system, Function<HttpRequest, CompletionStage<HttpResponse>> routes, SyncRoute sync) {}
+    record Shared(
+            ActorSystem<?> system,
+            Function<HttpRequest, CompletionStage<HttpResponse>> routes,
+            SyncRoute sync,
+            ConnectionLimit limit) {}
 
     private HttpConnection(Shared shared) {
         this.shared = shared;
@@ -151,11 +159,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (refusal.isPresent()) {
             refuse(from, refusal.get(), false);
         } else if (request.uri().equals(SYNC) || request.uri().startsWith(SYNC + "?")) {
-            shared.sync()
-                    .refusal(request)
-                    .ifPresentOrElse(why -> refuse(from, why, isKeptAlive), () -> upgrade(from, request));
+            sync(from, request, isKeptAlive);
         } else {
             answer(from, request, isKeptAlive);
+        }
+    }
+
+    private void sync(ChannelHandlerContext from, FullHttpRequest request, boolean isKeptAlive) {
+        Optional<Refusal> refusal = shared.sync().refusal(request);
+        if (refusal.isPresent()) {
+            refuse(from, refusal.get(), isKeptAlive);
+        } else if (shared.limit().isNearlyReached()) {
+            refuse(from, FULL, false);
+        } else {
+            upgrade(from, request);
         }
     }
 

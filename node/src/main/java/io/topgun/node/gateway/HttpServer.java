@@ -60,14 +60,15 @@ public final class HttpServer {
         // Half of the processors: the replicas have the others, and a loop that serves more sockets wakes up less.
         EventLoopGroup loops = new NioEventLoopGroup(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2), new DefaultThreadFactory("sockets", true));
-        HttpConnection.Shared shared = new HttpConnection.Shared(system, routes.in(system), sync);
+        ConnectionLimit limit = new ConnectionLimit(connectionsMax, filesMax());
+        HttpConnection.Shared shared = new HttpConnection.Shared(system, routes.in(system), sync, limit);
         ChannelFuture bound = new ServerBootstrap()
                 .group(loops)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 // Accepts one by one, so that each is counted before the next.
                 .option(ChannelOption.RCVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
-                .handler(new ConnectionLimit(connectionsMax, filesMax()))
+                .handler(limit)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
