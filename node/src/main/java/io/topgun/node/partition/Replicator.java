@@ -247,10 +247,10 @@ final class Replicator {
         if (!following.isExpected(shipment) || ports.storeFault().get().isPresent()) {
             return false;
         }
-        // A log that was followed has forgotten something since: it may be an old removal, by a client that had been
-        // offline for long.
-        boolean isPassed =
-                !shipment.isGood() && following.isOfThisRun(shipment) && shipment.frontierMs() >= state.frontierMs();
+        // A log that was followed has forgotten something since: perhaps an old removal, by a client that was offline.
+        boolean isPassed = !shipment.isGood()
+                && following.isOfThisRun(shipment)
+                && shipment.frontierMs() >= Math.max(1, state.frontierMs());
         boolean mustCompare = following.isBehindFrontier()
                 || ((isPassed || isForgotten(shipment.frontierMs(), state))
                         && following.mustCompareBehindFrontier(shipment.who()));
@@ -351,6 +351,7 @@ final class Replicator {
         if (comparison.isEmpty() && isLive() && !takesNothing) {
             patrol.nextAsking().ifPresent(sibling -> begin(sibling, state));
         }
+        shipping.is(following.own(), state.seq());
         onState.accept(following.own());
     }
 

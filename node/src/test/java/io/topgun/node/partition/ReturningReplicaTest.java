@@ -101,6 +101,38 @@ class ReturningReplicaTest {
         }
     }
 
+    /** That one gave up waiting for it in the midst of its copy. */
+    @Test
+    void shouldKeepWhatAPartLacksThatHasForgottenSomethingSince() {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine whole = replicas.machines.getFirst();
+        SimulatedReplicas.Machine part = replicas.machines.getLast();
+        whole.start();
+        for (int i = 0; i < 50; i++) {
+            write(whole, "k" + i, value(100 + i, 1));
+        }
+        write(whole, "last", value(900, 1));
+        whole.advanceFrontier(400);
+        replicas.settle();
+        part.start();
+        write(part, "own", value(420, 1));
+        while (!SimulatedReplicas.content(whole.state).containsKey("m/own") || part.state.size() < 5) {
+            replicas.deliver(0);
+        }
+        whole.stop();
+        replicas.settle();
+        replicas.pass(3_600_000);
+        assertEquals(ReplicaState.LIVE, part.own());
+        assertTrue(part.state.size() < 50);
+        write(part, "own", removed(450));
+        part.advanceFrontier(500);
+        whole.start();
+        replicas.settle();
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            assertTrue(machine.state.size() > 50, machine.state.size() + " entries");
+        }
+    }
+
     /** A value outranks an object of the same key, but not one that was made after its removal. */
     @Test
     void shouldNotBringBackWhatWasRemovedWhereAnotherKindIsNow() {
