@@ -25,7 +25,7 @@ import org.apache.pekko.Done;
  * Reads of single entries that miss nothing which was acknowledged as {@code REPLICATED} before, as who holds a lock needs them.
  *
  * <p>Such a write is in the journals of two replicas, one of which may be gone since. So all that may have it have to answer, and a node that
- * has not heard of all others yet, or knows of a disk whose replica does not run yet, cannot tell.
+ * has not heard of all others yet, or knows of a disk whose replica does not run yet, or of no live one, cannot tell.
  */
 public final class EntryReads {
     private static final int DEPTH = 3;
@@ -54,7 +54,8 @@ public final class EntryReads {
                         node.isReachable() && node.replicas().of(partition).isRunning())
                 .toList();
         int having = view.count(partition, state -> state.isRunning() || state == ReplicaState.STORED);
-        if (!view.isComplete() || running.isEmpty() || running.size() < having) {
+        boolean isLive = view.count(partition, ReplicaState.LIVE::equals) > 0;
+        if (!view.isComplete() || !isLive || running.size() < having) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         int bucket = Partitions.bucket(Partitions.bucketBits(Murmur3.hash(key)), DEPTH);

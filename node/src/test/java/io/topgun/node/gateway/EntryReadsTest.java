@@ -125,6 +125,7 @@ class EntryReadsTest {
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.silent(ReplicaState.STORED)));
         assertEquals(Optional.empty(), read(Node.silent(ReplicaState.STORED)));
         assertEquals(Optional.empty(), read(false, Node.live(OLD)));
+        assertEquals(Optional.empty(), read(new Node(ReplicaState.NEW, true, Optional.of(OLD))));
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(LAST), Node.silent(ReplicaState.HANDED_OVER)));
     }
 }
