@@ -2,12 +2,17 @@ package io.topgun.node.placement;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 
 /**
  * What a disk has of partitions that have moved to other nodes. It stays for a while, as they may come back, and then goes, or nodes that
@@ -25,6 +30,8 @@ final class Leftovers {
     private final long keepMs;
     /** Since when others have had a partition that a replica here has left. */
     private final Map<Integer, Long> sinceMs = new HashMap<>();
+    /** Of such a partition those who had it then, or have been live beside them since; none once that chain is broken. */
+    private final Map<Integer, Set<NodeId>> heirs = new HashMap<>();
     /** How many replicas of a partition run here, or are about to. */
     private final int[] running = new int[Partitions.COUNT];
 
@@ -36,13 +43,19 @@ final class Leftovers {
     /** A replica is about to read what there is. */
     synchronized void begins(int partition) {
         running[partition]++;
+        forget(partition);
+    }
+
+    private void forget(int partition) {
         sinceMs.remove(partition);
+        heirs.remove(partition);
     }
 
     /** A replica has ended. */
-    synchronized void ended(int partition) {
+    synchronized void ended(int partition, ClusterView view) {
         if (--running[partition] == 0) {
             sinceMs.put(partition, NEVER);
+            heirs.put(partition, heirs(partition, view));
         }
     }
 
@@ -53,15 +66,42 @@ final class Leftovers {
                 .filter(partition -> sinceMs.getOrDefault(partition, NEVER) <= nowMs - keepMs)
                 .toList();
         due.forEach(partition -> {
-            sinceMs.remove(partition);
+            forget(partition);
             clear.accept(partition);
         });
+    }
+
+    /**
+     * Tells what is to be read again, as all who had it at the last look are gone: who goes on in their place may have an older copy, or a
+     * part.
+     */
+    synchronized void recall(ClusterView view, IntConsumer recall) {
+        if (!view.isComplete() || view.own().isLeaving()) {
+            return;
+        }
+        heirs.replaceAll((partition, before) -> {
+            Set<NodeId> now = heirs(partition, view);
+            return Collections.disjoint(before, now) ? Set.of() : now;
+        });
+        heirs.forEach((partition, some) -> {
+            if (some.isEmpty() && isHandedOver(partition, view)) {
+                recall.accept(partition);
+            }
+        });
+    }
+
+    private static Set<NodeId> heirs(int partition, ClusterView view) {
+        return view.heirs(partition).stream().map(NodeInfo::id).collect(Collectors.toSet());
+    }
+
+    private static boolean isHandedOver(int partition, ClusterView view) {
+        return view.own().replicas().of(partition) == ReplicaState.HANDED_OVER;
     }
 
     /** Whether others had all that clients wrote here when it was left, and have it as often as they shall on nodes that stay. */
     private boolean isElsewhere(int partition, ClusterView view) {
         return view.isComplete()
-                && view.own().replicas().of(partition) == ReplicaState.HANDED_OVER
+                && isHandedOver(partition, view)
                 && view.heirs(partition).size() >= replicationFactor;
     }
 }

@@ -183,7 +183,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                 directory.host(runs.slot().partition(), runs.slot().replica());
             }
             case Ended ended -> {
-                leftovers.ended(ended.slot().partition());
+                leftovers.ended(ended.slot().partition(), directory.view());
                 // It may run here again already.
                 if (running.remove(ended.slot(), ended.replica())) {
                     directory.vacate(ended.slot().partition());
@@ -207,6 +207,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         ClusterView view = directory.view();
         long nowMs = NodeClock.awakeMs();
         vacancies.observe(view, nowMs);
+        leftovers.recall(view, partition -> directory.report(partition, ReplicaState.STORED));
         leftovers.tidy(view, nowMs, this::clear);
         boolean isMissing =
                 !vacancies.missing(view, node -> true, directory::slot).isEmpty();

@@ -229,8 +229,9 @@ public final class Vacancies {
         }
         int missing = Math.max(wanted - running - held, Math.min(URGENT, wanted) - running);
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
-        boolean isToBeRead = unread > 0 || (running == empty && handedOver > 0);
-        return running > 0 && running <= wanted && isToBeRead ? Math.max(1, missing) : missing;
+        // New ones wait for every disk, so more while there are no others.
+        boolean isToBeRead = running == empty ? unread + handedOver > 0 : unread > 0 && running <= wanted;
+        return running > 0 && isToBeRead ? Math.max(1, missing) : missing;
     }
 
     /**

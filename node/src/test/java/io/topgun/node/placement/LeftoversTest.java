@@ -44,7 +44,7 @@ class LeftoversTest {
     @BeforeEach
     void leave() {
         leftovers.begins(PARTITION);
-        leftovers.ended(PARTITION);
+        leftovers.ended(PARTITION, moved());
     }
 
     private List<Integer> cleared(ClusterView view, long nowMs) {
@@ -74,6 +74,17 @@ class LeftoversTest {
     }
 
     @Test
+    void shouldRecallOnlyWhatNobodyHasWhoWasLiveBesideAnHeir() {
+        List<Integer> recalled = new ArrayList<>();
+        ReplicaState own = ReplicaState.HANDED_OVER;
+        leftovers.recall(view(own, node(3, ReplicaState.LIVE), node(4, ReplicaState.LIVE)), recalled::add);
+        leftovers.recall(view(own, node(4, ReplicaState.LIVE)), recalled::add);
+        assertEquals(List.of(), recalled);
+        leftovers.recall(view(own, node(5, ReplicaState.LIVE)), recalled::add);
+        assertEquals(List.of(PARTITION), recalled);
+    }
+
+    @Test
     void shouldKeepWhatOthersMayLack() {
         assertKept(view(ReplicaState.STORED, node(2, ReplicaState.LIVE), node(3, ReplicaState.LIVE)));
         assertKept(view(ReplicaState.LIVE, node(2, ReplicaState.LIVE), node(3, ReplicaState.LIVE)));
@@ -100,9 +111,9 @@ class LeftoversTest {
         leftovers.begins(PARTITION);
         assertEquals(List.of(), cleared(moved(), 5_000));
         leftovers.begins(PARTITION);
-        leftovers.ended(PARTITION);
+        leftovers.ended(PARTITION, moved());
         assertEquals(List.of(), cleared(moved(), 10_000));
-        leftovers.ended(PARTITION);
+        leftovers.ended(PARTITION, moved());
         assertEquals(List.of(), cleared(moved(), 15_000));
         assertEquals(List.of(PARTITION), cleared(moved(), 16_000));
     }

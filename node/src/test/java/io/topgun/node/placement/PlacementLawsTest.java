@@ -2,7 +2,10 @@ package io.topgun.node.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -12,8 +15,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Laws of where a partition is, whichever of six nodes die, leave and come back, in any order and after any time. */
 class PlacementLawsTest {
@@ -56,7 +62,7 @@ class PlacementLawsTest {
     /** As in a rolling restart: each notes when it ends that others have all of it, and is relied on again. */
     @Test
     void shouldHaveWhatComesBackFromNodesThatWereRestartedBeforeTheyWereLost() {
-        SimulatedNodes nodes = new SimulatedNodes(NODES);
+        SimulatedNodes nodes = new SimulatedNodes(NODES, 3);
         for (int node = 0; node < NODES; node++) {
             nodes.start(node);
         }
@@ -78,15 +84,49 @@ class PlacementLawsTest {
         assertEquals(List.of(), nodes.missing());
     }
 
+    /** Whichever nodes these are. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void shouldLoseNothingWithOneDiskWhileAReplicaMovesToAnOlderCopy(int which) {
+        SimulatedNodes nodes = new SimulatedNodes(NODES, 2);
+        IntStream.range(0, NODES).forEach(nodes::start);
+        nodes.pass(60);
+        nodes.write();
+        int staying = nodes.holders().getFirst();
+        List<Integer> others = new ArrayList<>(IntStream.range(0, NODES)
+                .filter(node -> node != staying)
+                .boxed()
+                .toList());
+        Collections.rotate(others, which);
+        for (int node : others) { // each keeps an older copy
+            nodes.move(other(nodes, staying), node);
+            nodes.pass(3);
+            nodes.write();
+        }
+        nodes.pass(1);
+        nodes.move(other(nodes, staying), others.getFirst());
+        nodes.lose(staying);
+        nodes.pass(200);
+        assertEquals(List.of(), nodes.missing());
+    }
+
+    private static int other(SimulatedNodes nodes, int holder) {
+        return nodes.holders().stream()
+                .filter(node -> node != holder)
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Tag("slow")
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-    void soItIsWithManyMoreFates(@ForAll("fates") List<Fate> fates) {
-        shouldHaveEverythingOnThreeNodesOnceAllAreBack(fates);
+    void soItIsWithManyMoreFates(@ForAll("fates") List<Fate> fates, @ForAll @IntRange(min = 2, max = 3) int replicas) {
+        shouldHaveEverythingOnThreeNodesOnceAllAreBack(fates, replicas);
     }
 
     @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
-    void shouldHaveEverythingOnThreeNodesOnceAllAreBack(@ForAll("fates") List<Fate> fates) {
-        SimulatedNodes nodes = new SimulatedNodes(NODES);
+    void shouldHaveEverythingOnThreeNodesOnceAllAreBack(
+            @ForAll("fates") List<Fate> fates, @ForAll @IntRange(min = 2, max = 3) int replicas) {
+        SimulatedNodes nodes = new SimulatedNodes(NODES, replicas);
         for (Fate fate : fates) {
             switch (fate) {
                 case Fate.Pass pass -> nodes.pass(pass.seconds());
@@ -108,7 +148,7 @@ class PlacementLawsTest {
         nodes.pass(120);
         assertEquals(started, nodes.started(), "replicas started although nothing happened");
         assertEquals(List.of(), nodes.unready(), "replicas that run and are not live");
-        assertEquals(3, nodes.live(), "live replicas");
+        assertEquals(replicas, nodes.live(), "live replicas");
         assertEquals(List.of(), nodes.missing(), "acknowledged writes that a live replica lacks");
         Statistics.label("a disk was read although there were replicas enough")
                 .collect(nodes.surplus() > 0)

@@ -21,18 +21,9 @@ import java.util.stream.Collectors;
  */
 final class SimulatedNodes {
     private static final int PARTITION = 0;
-    private static final ClusterSettings SETTINGS = new ClusterSettings(
-            "topgun",
-            "127.0.0.1",
-            0,
-            List.of(),
-            3,
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(900),
-            Duration.ofSeconds(60),
-            Duration.ofSeconds(30));
 
-    private final Placement placement = new Placement(SETTINGS.replicas());
+    private final ClusterSettings settings;
+    private final Placement placement;
     private final List<Machine> machines = new ArrayList<>();
     private final Set<Integer> acknowledged = new HashSet<>();
     private long nowMs;
@@ -42,7 +33,7 @@ final class SimulatedNodes {
     private int cleared;
 
     /** A node, and what its disk has. */
-    private static final class Machine {
+    private final class Machine {
         final int number;
         final String address;
         final Set<Integer> disk = new HashSet<>();
@@ -50,6 +41,9 @@ final class SimulatedNodes {
 
         /** Whether others had all of it when the last replica here ended. */
         boolean isHandedOver;
+
+        /** Whether a replica began here with nothing, and was not live since. */
+        boolean isCopying;
 
         boolean isUp;
         boolean isLeaving;
@@ -61,7 +55,7 @@ final class SimulatedNodes {
         int slot = -1;
         ReplicaState state = ReplicaState.ABSENT;
         Holders holders = new Holders(Map.of());
-        Vacancies vacancies = new Vacancies(SETTINGS, holders, 0);
+        Vacancies vacancies = new Vacancies(settings, holders, 0);
         Leftovers leftovers = newLeftovers();
 
         Machine(int number) {
@@ -69,8 +63,8 @@ final class SimulatedNodes {
             this.address = "pekko://topgun@127.0.0." + (number + 1) + ":7270";
         }
 
-        private static Leftovers newLeftovers() {
-            return new Leftovers(SETTINGS.replicas(), SETTINGS.keepMoved());
+        private Leftovers newLeftovers() {
+            return new Leftovers(settings.replicas(), settings.keepMoved());
         }
 
         void clear() {
@@ -99,7 +93,19 @@ final class SimulatedNodes {
         }
     }
 
-    SimulatedNodes(int count) {
+    SimulatedNodes(int count, int replicas) {
+        Duration grace = Duration.ofSeconds(30);
+        settings = new ClusterSettings(
+                "topgun",
+                "127.0.0.1",
+                0,
+                List.of(),
+                replicas,
+                grace,
+                Duration.ofSeconds(900),
+                Duration.ofSeconds(60),
+                grace);
+        placement = new Placement(replicas);
         for (int number = 0; number < count; number++) {
             machines.add(new Machine(number));
         }
@@ -114,8 +120,8 @@ final class SimulatedNodes {
             machine.run++;
             machine.stopReplica();
             machine.holders = new Holders(machine.members.containsKey(machine.address) ? machine.members : Map.of());
-            machine.vacancies = new Vacancies(SETTINGS, machine.holders, nowMs);
-            machine.leftovers = Machine.newLeftovers();
+            machine.vacancies = new Vacancies(settings, machine.holders, nowMs);
+            machine.leftovers = machine.newLeftovers();
         }
     }
 
@@ -129,6 +135,13 @@ final class SimulatedNodes {
 
     void kill(int number) {
         machines.get(number).isUp = false;
+    }
+
+    /** It is killed, and its disk is lost. */
+    void lose(int number) {
+        kill(number);
+        machines.get(number).clear();
+        machines.get(number).members = Map.of();
     }
 
     /** It goes once others can do without it. */
@@ -158,7 +171,7 @@ final class SimulatedNodes {
     }
 
     private boolean isSettled(Machine self) {
-        return SlotAllocation.isSettled(view(self), PARTITION, SETTINGS.replicas());
+        return SlotAllocation.isSettled(view(self), PARTITION, settings.replicas());
     }
 
     /** Notes that others have all of it, if a live one does that stays. */
@@ -171,7 +184,7 @@ final class SimulatedNodes {
                                 && !other.isLeaving
                                 && other.disk.containsAll(machine.disk));
         if (machine.slot >= 0) {
-            machine.leftovers.ended(PARTITION);
+            machine.leftovers.ended(PARTITION, view(machine));
         }
         machine.stopReplica();
     }
@@ -180,7 +193,8 @@ final class SimulatedNodes {
         started++;
         machine.slot = slot;
         machine.leftovers.begins(PARTITION);
-        machine.state = machine.disk.isEmpty() ? ReplicaState.NEW : ReplicaState.RETURNING;
+        machine.isCopying |= machine.disk.isEmpty();
+        machine.state = machine.isCopying ? ReplicaState.NEW : ReplicaState.RETURNING;
     }
 
     /** A client's write, which is acknowledged if two disks have it. */
@@ -243,6 +257,7 @@ final class SimulatedNodes {
                             });
             if (hasNobodyToReadFrom || running.stream().anyMatch(other -> other.state == ReplicaState.LIVE)) {
                 machine.state = ReplicaState.LIVE;
+                machine.isCopying = false;
                 machine.isHandedOver &= machine.isFull; // others rely on it again
             }
         }
@@ -256,6 +271,7 @@ final class SimulatedNodes {
             if (view.isLasting()) {
                 machine.members = view.memory();
             }
+            machine.leftovers.recall(view, partition -> machine.state = ReplicaState.STORED);
             machine.leftovers.tidy(view, nowMs, partition -> {
                 cleared++;
                 machine.clear();

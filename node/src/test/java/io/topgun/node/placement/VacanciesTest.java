@@ -112,6 +112,16 @@ class VacanciesTest extends SeenNodes {
         assertEquals(Set.of(1), missing());
     }
 
+    /** The one that was read first had a part only, and all wait for the other. */
+    @Test
+    void shouldReadOneDiskAfterTheOtherWhileAllReplicasAreNew() {
+        for (int number = 1; number <= 4; number++) {
+            node(number, 1, false, ReplicaState.NEW, number - 1);
+        }
+        node(5, 1, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(4), missing());
+    }
+
     @Test
     void shouldBeginWithWhatOnlyNodesHaveThatLeave() {
         node(1, 1, true, ReplicaState.LIVE, 0);
