@@ -156,8 +156,12 @@ export class Subscriptions {
     const position = this.#position(ref, seq);
     // Also before, or what was removed and forgotten would outrank what is there now as another kind.
     if (frontierMs !== undefined) replica.prune(partition, frontierMs);
+    const slice = replica.slices[partition];
+    // What came of a selection before this may have left it, and the news of that be still to come.
+    const isInDoubt = replica.part && !slice?.position && slice?.cells.size;
     this.#merge(partition, block, position);
     if (!more) this.#reach(subscription, partition, position, frontierMs);
+    if (isInDoubt) slice.position = null;
   }
 
   /** All up to the position is there, unless it is being repaired. */
@@ -275,7 +279,7 @@ export class Subscriptions {
     if (isNews) warn(`${replica.name} is not served: ${message.code}: ${message.text}`);
   }
 
-  #merge(partition: number, block: Block, { storeId }: Position): void {
+  #merge(partition: number, block: Block, position: Position): void {
     let name = '';
     let replica: Replica | undefined;
     for (const entry of block.entries) {
@@ -284,9 +288,13 @@ export class Subscriptions {
         replica = this.#byMap.get(name);
         const slice = replica?.slices[partition];
         // What comes from another store, before that is compared, may be more than the one of the position has.
-        if (slice?.position && slice.position.storeId !== storeId) {
+        if (slice?.position && slice.position.storeId !== position.storeId) {
           slice.position = null;
           slice.isCaughtUp = false;
+        }
+        // What comes of a selection behind a later chunk may have left it by then.
+        if (replica?.part && slice?.position && isBefore(position, slice.position)) {
+          slice.position = position;
         }
       }
       replica?.confirm(partition, entry.key, entry.cell);

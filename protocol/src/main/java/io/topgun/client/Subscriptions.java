@@ -153,11 +153,18 @@ final class Subscriptions {
     private void onSnapshot(Message.Snapshot chunk) {
         Position position = position(chunk.ref(), chunk.seq());
         find(chunk.subId()).ifPresent(subscription -> {
+            Slice slice = subscription.replica.slice(chunk.partition());
             // Also before, or what was removed and forgotten would outrank what is there now as another kind.
-            chunk.frontierMs().ifPresent(subscription.replica.slice(chunk.partition())::prune);
+            chunk.frontierMs().ifPresent(slice::prune);
+            // What came of a selection before this may have left it, and the news of that be still to come.
+            boolean isInDoubt =
+                    subscription.replica.isSelection() && slice.position().isEmpty() && slice.size() > 0;
             merge(chunk.partition(), chunk.entries(), position);
             if (!chunk.more()) {
                 reach(subscription, chunk.partition(), position, chunk.frontierMs());
+            }
+            if (isInDoubt) {
+                slice.doubtPosition();
             }
         });
     }
@@ -288,6 +295,13 @@ final class Subscriptions {
                         .map(own -> own.storeId() != position.storeId())
                         .orElse(false)) {
                     slice.forgetPosition();
+                }
+                // What comes of a selection behind a later chunk may have left it by then.
+                if (subscription.replica.isSelection()
+                        && slice.position()
+                                .filter(own -> isBefore(position, own))
+                                .isPresent()) {
+                    slice.doubtPosition();
                 }
                 subscription.replica.observe(entry.cell());
                 slice.merge(entry.key(), entry.cell());

@@ -97,6 +97,11 @@ public final class Slice {
         caughtUp = false;
     }
 
+    /** It has no position until live changes move it to theirs. */
+    public void doubtPosition() {
+        position = Optional.empty();
+    }
+
     /** What the position said no longer holds. */
     public void forgetPosition() {
         position = Optional.empty();

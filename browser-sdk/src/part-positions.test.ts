@@ -1,0 +1,84 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { blockOf } from './block-codec.ts';
+import { HybridClock } from './clock.ts';
+import { setDelta, updateDelta } from './delta.ts';
+import { FOREVER } from './life.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
+import { partitionOf } from './partition.ts';
+import { Replica } from './replica.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+const NAME = 'jobs?{"state":"running"}';
+const KEY = 'job';
+const partition = partitionOf(KEY);
+const stampAt = (ms: number) => ({ ms, counter: 0, writer: 'other' });
+const set = (fields: object) => setDelta(fields, stampAt(1), FOREVER, DEFAULT_LIMITS);
+const update = (ms: number, fields: object) => updateDelta(fields, stampAt(ms), DEFAULT_LIMITS);
+const RUNNING = set({ state: 'running' });
+
+let subscriptions: Subscriptions;
+let replica: Replica;
+
+beforeEach(() => {
+  subscriptions = new Subscriptions(new HybridClock(() => 0, 'me'), () => {});
+  replica = new Replica(
+    NAME,
+    'map',
+    () => 50,
+    () => {},
+  );
+  subscriptions.add(replica);
+  connect('00000000000000a1');
+});
+
+function connect(storeId: string): void {
+  subscriptions.goOffline();
+  subscriptions.goLive();
+  subscriptions.handle({ type: 'STORE', ref: 0, storeId, incarnation: 1 });
+}
+
+function tell(seq: number, cell = RUNNING): void {
+  const block = blockOf([{ map: NAME, key: KEY, cell }]);
+  subscriptions.handle({ type: 'DELTA', partition, ref: 0, seq, block });
+}
+
+/** Without the entry, which has left by then. */
+function endChunks(seq: number): void {
+  const chunk = { subId: 1, partition, ref: 0, seq, more: false, block: blockOf([]) };
+  subscriptions.handle({ type: 'SNAPSHOT', ...chunk });
+}
+
+const seq = () => replica.slices[partition]?.position?.seq;
+
+describe('the position of a selection', () => {
+  it('is that of the last chunk if nothing came before', () => {
+    endChunks(11);
+    expect(seq()).toBe(11);
+  });
+
+  it('is none behind a chunk that may have overtaken the news that an entry left', () => {
+    tell(9);
+    endChunks(11);
+    expect(seq()).toBeUndefined();
+    tell(10, update(2, { state: 'done' }));
+    expect([seq(), replica.size]).toEqual([10, 0]);
+  });
+
+  it('goes back to a change that brings an entry behind a later chunk', () => {
+    endChunks(11);
+    tell(9);
+    expect(seq()).toBe(9);
+  });
+});
+
+it('keeps nothing of an entry that left a selection for a store that never had it so', () => {
+  endChunks(1);
+  tell(2);
+  tell(3, update(3, { note: 'lost' }));
+  tell(4, update(4, { state: 'done' }));
+  connect('00000000000000b2');
+  const digest = { subId: 1, map: NAME, partition, ref: 0, seq: 1, depth: 0 };
+  subscriptions.handle({ type: 'DIGEST', ...digest, digests: new Uint8Array(8) });
+  tell(2, RUNNING);
+  expect(replica.get(KEY)).toEqual({ state: 'running' });
+});
