@@ -17,6 +17,7 @@ import { FOREVER, isOver, type Life } from './life.ts';
 import { mergeTags, type OrCell, orCell, pruneTags, valuesOf } from './or-cell.ts';
 import { compareStamps, MS_MAX, type Stamp } from './stamp.ts';
 import { areSame } from './stamped.ts';
+import { UnreadFields } from './unread-fields.ts';
 import type { Value } from './value.ts';
 import { mergeValues, pruneValue, type ValueCell, valueCell } from './value-cell.ts';
 
@@ -60,6 +61,7 @@ export function lifeOf(cell: Cell): Life {
 
 /** What an application sees in a cell, frozen; `undefined` if the key reads as absent. */
 export function viewOf(cell: Cell, nowMs: number): Value | undefined {
+  if (cell instanceof UnreadFields) return cell.object();
   if (!isVisible(cell, nowMs)) return undefined;
   switch (cell.kind) {
     case 'value':

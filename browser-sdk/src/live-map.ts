@@ -44,7 +44,7 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
 }
 
 function isToBeTouched(replica: Replica, key: string): boolean {
-  const cell = replica.cell(key);
+  const cell = replica.expiries.has(key) ? replica.cell(key) : undefined;
   if (cell === undefined) return false;
   const { idleMs, touchedMs } = lifeOf(cell);
   return idleMs !== 0 && replica.nowMs() >= touchedMs + idleMs * TOUCH_AFTER;

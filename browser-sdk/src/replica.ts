@@ -51,6 +51,7 @@ export class Replica {
   readonly dirty: PartitionSet = new PartitionSet();
   /** Names of own shares of counters that are not to be added to, as less of them may be here than was counted. */
   readonly closedShares: Set<string>;
+  readonly expiries: Expiries = new Expiries();
   readonly nowMs: () => number;
   readonly loaded: Deferred = new Deferred();
   readonly synced: Deferred = new Deferred();
@@ -66,7 +67,6 @@ export class Replica {
   readonly #untold: Untold = new Untold();
   /** The merged cells of the keys with pending deltas, or taken ones. */
   readonly #merged: Map<string, Cell> = new Map();
-  readonly #expiries: Expiries = new Expiries();
   readonly #listeners: Listeners<ChangeBatch<Value>> = new Listeners();
   /** Told at once of what this browser writes, by its key, where that changes what the application sees. */
   readonly written: Listeners<string> = new Listeners();
@@ -253,14 +253,14 @@ export class Replica {
   /** When `expire` may have something to do, but not later than it has. */
   get nextExpiryMs(): number {
     const nowMs = this.nowMs();
-    return Math.min(this.#expiries.nextMs(nowMs), this.#untold.nextMs(nowMs));
+    return Math.min(this.expiries.nextMs(nowMs), this.#untold.nextMs(nowMs));
   }
 
   /** Counts out the entries whose time is over, and in again those that were taken for over by a clock that was ahead. */
   expire(): void {
     const nowMs = this.nowMs();
-    for (const key of this.#expiries.take(nowMs)) {
-      this.size += this.#expiries.has(key) ? 1 : -1;
+    for (const key of this.expiries.take(nowMs)) {
+      this.size += this.expiries.has(key) ? 1 : -1;
       this.#touch(key);
     }
     for (const key of this.#untold.take(nowMs, this.status !== 'synced')) {
@@ -373,7 +373,7 @@ export class Replica {
     const endMs = after === undefined ? 0 : endMsOf(lifeOf(after));
     const nowMs = endMs === 0 ? 0 : this.nowMs();
     const isShown = after !== undefined && this.#isOurs(after) && isVisible(after, 0);
-    this.#expiries.set(key, isShown ? endMs : 0, nowMs);
+    this.expiries.set(key, isShown ? endMs : 0, nowMs);
     const isCounted = isShown && (endMs === 0 || endMs > nowMs);
     if (endMs !== 0) this.#onTouched(this);
     this.size += (isCounted ? 1 : 0) - (wasCounted ? 1 : 0);
@@ -384,7 +384,7 @@ export class Replica {
   /** Whether the key was in `size`: an entry with an expiry is, until `expire` has counted it out. */
   #isCounted(key: string, cell: Cell): boolean {
     if (!this.#isOurs(cell)) return false;
-    return endMsOf(lifeOf(cell)) === 0 ? isVisible(cell, 0) : this.#expiries.has(key);
+    return endMsOf(lifeOf(cell)) === 0 ? isVisible(cell, 0) : this.expiries.has(key);
   }
 
   #touch(key: string): void {

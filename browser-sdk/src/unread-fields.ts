@@ -1,5 +1,5 @@
 import type { Cell } from './cell.ts';
-import type { Base, FieldsCell } from './fields-cell.ts';
+import { type Base, type FieldsCell, objectOf } from './fields-cell.ts';
 import type { Stamp } from './stamp.ts';
 import type { Value } from './value.ts';
 
@@ -35,6 +35,12 @@ export class UnreadFields implements FieldsCell {
 
   get stamps(): readonly Stamp[] | null {
     return this.read().stamps;
+  }
+
+  /** What an application sees, and nothing else is kept of it: most rows are only ever shown. */
+  object(): Value {
+    this.view ??= objectOf(this.peek());
+    return this.view;
   }
 
   read(): FieldsCell {
