@@ -12,6 +12,9 @@ import java.util.Optional;
 
 /** Makes faults, and heals them. */
 final class Making {
+    /** As a node has it by default: what is timed is not to take a snapshot every few events. */
+    private static final int USUAL_SNAPSHOT_AFTER = 1_000;
+
     private static final int CLOCK_JUMP_SECONDS = 600;
     private static final int ISOLATED_MS = 60_000;
     /** Longer than a node waits for a sibling before it answers. */
@@ -192,7 +195,7 @@ final class Making {
                     hold(step.delayMs());
                 }
             }
-            case BEHIND -> fallBehind(node, step);
+            case BEHIND -> fallBehind(node);
             case SCALE -> scaling.scale(NODES_ADDED, 1, step);
             case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS, step); // some partitions are on these alone
         }
@@ -248,7 +251,7 @@ final class Making {
         network.heal();
     }
 
-    private void fallBehind(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+    private void fallBehind(Victim node) throws IOException, InterruptedException {
         // So that the traffic is that of the changes, and the processors' time that of catching up.
         clients.settle();
         clients.restLocks();
@@ -259,12 +262,14 @@ final class Making {
         behind = Optional.of(bulk);
         network.count(node);
         long startNanos = System.nanoTime();
-        operator.start(node, step);
+        node.start(node.data(), USUAL_SNAPSHOT_AFTER);
+        node.awaitReady();
         Duration ready = Duration.ofNanos(System.nanoTime() - startNanos);
         if (!bulk.awaitEqual(node) || !bulk.awaitEqual(other)) {
             throw new IllegalStateException("What was written while " + node + " was away is not everywhere");
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - startNanos);
+        grid.awaitWhole();
         figures.add(
                 "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes"
                         .formatted(bulk.writtenBytes(), ready.toMillis(), equal.toMillis(), network.counted()));

@@ -6,15 +6,19 @@ import java.util.OptionalInt;
 /** Looks again and again how many replicas the partitions have live. */
 final class Sampler {
     private static final int EVERY_MS = 200;
+    /** While a start is timed: to be asked five times a second makes it a seventh longer. */
+    private static final int SELDOM_MS = 3_000;
 
     private final Grid grid;
+    private final int everyMs;
     private final Thread thread;
     private volatile Optional<RuntimeException> failure = Optional.empty();
     private int samples;
     private int least = Integer.MAX_VALUE;
 
-    Sampler(Grid grid) {
+    Sampler(Grid grid, Fault fault) {
         this.grid = grid;
+        this.everyMs = fault == Fault.BEHIND ? SELDOM_MS : EVERY_MS;
         this.thread = Thread.ofVirtual().start(this::sample);
     }
 
@@ -25,7 +29,7 @@ final class Sampler {
                 if (now.isPresent()) {
                     add(now.getAsInt());
                 }
-                Thread.sleep(EVERY_MS);
+                Thread.sleep(everyMs);
             }
         } catch (InterruptedException e) {
             // ended

@@ -101,7 +101,7 @@ final class Trial implements AutoCloseable {
         if (step.fault() != Fault.KILL || step.moment() == Schedule.Moment.WRITING) {
             Thread.sleep(step.delayMs()); // when the fault comes, not a wait for anything
         }
-        Sampler sampler = new Sampler(grid);
+        Sampler sampler = new Sampler(grid, step.fault());
         Map<Victim, Integer> downings = new HashMap<>();
         grid.nodes().forEach(node -> downings.put(node, node.downings()));
         boolean areAllNew = faults.make(step);

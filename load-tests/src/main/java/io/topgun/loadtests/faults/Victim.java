@@ -162,6 +162,15 @@ final class Victim implements AutoCloseable {
         return process.orElseThrow(() -> new IllegalStateException("Not started"));
     }
 
+    /** Waits until it says that it is ready, without a question to it. */
+    void awaitReady() throws InterruptedException {
+        NodeProcess started;
+        synchronized (this) {
+            started = process();
+        }
+        started.awaitReady();
+    }
+
     /** How often the others have gone on without it. */
     synchronized int downings() {
         return downings;
