@@ -6,7 +6,6 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +54,8 @@ final class Leftovers {
     synchronized void ended(int partition, ClusterView view) {
         if (--running[partition] == 0) {
             sinceMs.put(partition, NEVER);
-            heirs.put(partition, heirs(partition, view));
+            heirs.put(
+                    partition, view.heirs(partition).stream().map(NodeInfo::id).collect(Collectors.toSet()));
         }
     }
 
@@ -79,10 +79,7 @@ final class Leftovers {
         if (!view.isComplete() || view.own().isLeaving()) {
             return;
         }
-        heirs.replaceAll((partition, before) -> {
-            Set<NodeId> now = heirs(partition, view);
-            return Collections.disjoint(before, now) ? Set.of() : now;
-        });
+        heirs.replaceAll((partition, before) -> heirs(partition, view, before));
         heirs.forEach((partition, some) -> {
             if (some.isEmpty() && isHandedOver(partition, view)) {
                 recall.accept(partition);
@@ -90,8 +87,16 @@ final class Leftovers {
         });
     }
 
-    private static Set<NodeId> heirs(int partition, ClusterView view) {
-        return view.heirs(partition).stream().map(NodeInfo::id).collect(Collectors.toSet());
+    /** One that is silent stays an heir, as that may pass; but who is live beside it need not have read from it. */
+    private static Set<NodeId> heirs(int partition, ClusterView view, Set<NodeId> before) {
+        List<NodeInfo> live = view.nodes().stream()
+                .filter(node -> node.replicas().of(partition) == ReplicaState.LIVE)
+                .toList();
+        boolean isPassedOn = live.stream().anyMatch(node -> node.isReachable() && before.contains(node.id()));
+        return live.stream()
+                .map(NodeInfo::id)
+                .filter(id -> isPassedOn || before.contains(id))
+                .collect(Collectors.toSet());
     }
 
     private static boolean isHandedOver(int partition, ClusterView view) {

@@ -79,6 +79,8 @@ class LeftoversTest {
         ReplicaState own = ReplicaState.HANDED_OVER;
         leftovers.recall(view(own, node(3, ReplicaState.LIVE), node(4, ReplicaState.LIVE)), recalled::add);
         leftovers.recall(view(own, node(4, ReplicaState.LIVE)), recalled::add);
+        NodeInfo silent = node(4, ReplicaState.LIVE, false, false);
+        leftovers.recall(view(own, silent, node(5, ReplicaState.LIVE)), recalled::add);
         assertEquals(List.of(), recalled);
         leftovers.recall(view(own, node(5, ReplicaState.LIVE)), recalled::add);
         assertEquals(List.of(PARTITION), recalled);

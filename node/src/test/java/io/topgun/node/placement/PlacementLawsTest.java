@@ -120,11 +120,11 @@ class PlacementLawsTest {
     @Tag("slow")
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
     void soItIsWithManyMoreFates(@ForAll("fates") List<Fate> fates, @ForAll @IntRange(min = 2, max = 3) int replicas) {
-        shouldHaveEverythingOnThreeNodesOnceAllAreBack(fates, replicas);
+        shouldHaveEverythingOnceAllAreBack(fates, replicas);
     }
 
     @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
-    void shouldHaveEverythingOnThreeNodesOnceAllAreBack(
+    void shouldHaveEverythingOnceAllAreBack(
             @ForAll("fates") List<Fate> fates, @ForAll @IntRange(min = 2, max = 3) int replicas) {
         SimulatedNodes nodes = new SimulatedNodes(NODES, replicas);
         for (Fate fate : fates) {
