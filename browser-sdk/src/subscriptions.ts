@@ -158,7 +158,7 @@ export class Subscriptions {
     if (frontierMs !== undefined) replica.prune(partition, frontierMs);
     const slice = replica.slices[partition];
     // What came of a selection before this may have left it, and the news of that be still to come.
-    const isInDoubt = replica.part && !slice?.position && slice?.cells.size;
+    const isInDoubt = !!replica.part && slice?.position === null && slice.cells.size > 0;
     this.#merge(partition, block, position);
     if (!more) this.#reach(subscription, partition, position, frontierMs);
     if (isInDoubt) slice.position = null;
@@ -291,6 +291,7 @@ export class Subscriptions {
         if (slice?.position && slice.position.storeId !== position.storeId) {
           slice.position = null;
           slice.isCaughtUp = false;
+          replica?.part?.prune(partition, Infinity);
         }
         // What comes of a selection behind a later chunk may have left it by then.
         if (replica?.part && slice?.position && isBefore(position, slice.position)) {

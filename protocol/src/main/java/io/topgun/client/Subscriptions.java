@@ -164,7 +164,7 @@ final class Subscriptions {
                 reach(subscription, chunk.partition(), position, chunk.frontierMs());
             }
             if (isInDoubt) {
-                slice.doubtPosition();
+                slice.goBackTo(Optional.empty());
             }
         });
     }
@@ -301,7 +301,7 @@ final class Subscriptions {
                         && slice.position()
                                 .filter(own -> isBefore(position, own))
                                 .isPresent()) {
-                    slice.doubtPosition();
+                    slice.goBackTo(Optional.of(position));
                 }
                 subscription.replica.observe(entry.cell());
                 slice.merge(entry.key(), entry.cell());

@@ -52,7 +52,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static final String SYNC = "/sync";
     private static final Refusal FULL = new Refusal(
             HttpResponseStatus.SERVICE_UNAVAILABLE,
-            "This node has as many clients as topgun.http.connections-max lets it have.\n");
+            "This node has as many clients as topgun.http.connections-max and ulimit -n let it have.\n");
     /** Nothing here takes a body. */
     private static final int BODY_BYTES_MAX = 1 << 12;
 

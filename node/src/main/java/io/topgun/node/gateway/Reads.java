@@ -195,7 +195,7 @@ final class Reads {
             switch (asked.get().purpose()) {
                 case Purpose.Behind behind -> onReadBehind(behind, reply, ref);
                 case Purpose.Begin begin -> onReadToBegin(begin.catchUp(), reply, ref);
-                // Those were lost, and this names no store: it is asked again behind them.
+                // The digests were lost, and this names no store: it is asked again behind them.
                 case Purpose.Fetch early when unannounced.get(reply.partition()) -> {}
                 case Purpose.Fetch fetch -> {
                     questions.isDone(reply, 1);

@@ -97,9 +97,9 @@ public final class Slice {
         caughtUp = false;
     }
 
-    /** It has no position until live changes move it to theirs. */
-    public void doubtPosition() {
-        position = Optional.empty();
+    /** Its position is an earlier one, or none, until live changes move it on. */
+    public void goBackTo(Optional<Position> earlier) {
+        position = earlier;
     }
 
     /** What the position said no longer holds. */
