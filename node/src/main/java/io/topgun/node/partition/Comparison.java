@@ -15,6 +15,7 @@ final class Comparison {
     private final boolean isTrusted;
     private long askedMs;
     private int tries;
+    private long originMs;
 
     /**
      * A comparison.
@@ -59,12 +60,25 @@ final class Comparison {
 
     Repair.Changes on(Roots roots, PartitionState state) {
         tries = 0;
+        originMs = roots.originMs();
         return repair.on(roots, state);
     }
 
     Repair.Changes on(ReadReply reply, PartitionState state) {
         tries = 0;
         return repair.on(reply, state);
+    }
+
+    /** Whether the sibling, which has answered, has had what is here: else what it lacks is not for that reason forgotten. */
+    boolean isOfOneOrigin(PartitionState state) {
+        return originMs == state.originMs();
+    }
+
+    /** All that the sibling has is here; where that is the partition, so is all of its origin. */
+    void done(PartitionState state) {
+        if (with.isLive()) {
+            state.originIs(Math.min(originMs, state.originMs()));
+        }
     }
 
     /** The events that changes amount to. */

@@ -77,6 +77,8 @@ public sealed interface Event {
     /**
      * The replica is live at this time, and others rely on what it has. What was noted before, as that it copies or has handed over, holds no
      * more; and a restart knows for how long it was away.
+     *
+     * @param originMs see {@link PartitionState#originMs}
      */
-    record Live(long ms) implements Note {}
+    record Live(long ms, long originMs) implements Note {}
 }

@@ -71,9 +71,10 @@ public final class EventSerializer extends SerializerWithStringManifest {
                 ByteBuffer.allocate(Long.BYTES).putLong(handedOver.storeId()).array();
             case Event.Copying copying -> new byte[] {1};
             case Event.Live live ->
-                ByteBuffer.allocate(1 + Long.BYTES)
+                ByteBuffer.allocate(1 + 2 * Long.BYTES)
                         .put((byte) 0)
                         .putLong(live.ms())
+                        .putLong(live.originMs())
                         .array();
         };
     }
@@ -111,7 +112,8 @@ public final class EventSerializer extends SerializerWithStringManifest {
         if (bytes.get() != 0) {
             return new Event.Copying();
         }
-        return new Event.Live(bytes.hasRemaining() ? bytes.getLong() : 0); // an earlier form did not say when
+        long ms = bytes.hasRemaining() ? bytes.getLong() : 0; // earlier forms end sooner
+        return new Event.Live(ms, bytes.hasRemaining() ? bytes.getLong() : 0);
     }
 
     private static Event.Shipped shipped(ByteBuffer bytes) {

@@ -131,6 +131,11 @@ final class Following {
         return isBehindFrontier;
     }
 
+    /** The sibling that it is compared with may never have had what it lacks. */
+    void keepAll() {
+        isBehindFrontier = false;
+    }
+
     /**
      * The disk takes nothing more, so this will not be as its siblings are: who reads is to read there. Once only for each run of one, as
      * they may all be like that.

@@ -13,10 +13,21 @@ final class LiveNotes {
     /** Whether it has looked since it was live. */
     private boolean isLive;
 
+    private long notedOriginMs;
+
     /** @param retention how long what was removed is remembered */
     LiveNotes(long storeId, Duration retention) {
         this.storeId = storeId;
         this.everyMs = retention.toMillis() / 10;
+    }
+
+    /** It has recovered at this time, which is its origin unless it has all of the partition as that was once. */
+    void recovered(PartitionState state, long nowMs) {
+        end();
+        notedOriginMs = state.originMs();
+        if (state.isBlank() || state.isCopying()) {
+            state.originIs(nowMs);
+        }
     }
 
     /** It is not live (any more). */
@@ -29,11 +40,16 @@ final class LiveNotes {
         long sinceMs = nowMs - state.liveMs();
         // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
         boolean isLate = isLive && sinceMs > 2 * everyMs;
-        boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (sinceMs >= everyMs && !isLate);
+        boolean isOutdated = sinceMs >= everyMs || state.originMs() != notedOriginMs;
+        boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (isOutdated && !isLate);
         if (state.isBlank()) {
             return List.of();
         }
         isLive = true;
-        return isDue ? List.of(new Event.Live(nowMs)) : List.of();
+        if (!isDue) {
+            return List.of();
+        }
+        notedOriginMs = state.originMs();
+        return List.of(new Event.Live(nowMs, notedOriginMs));
     }
 }

@@ -39,6 +39,7 @@ final class PartitionState {
 
     private boolean isCopying;
     private long liveMs;
+    private long originMs;
 
     /**
      * The state of a partition nothing has happened to.
@@ -104,6 +105,19 @@ final class PartitionState {
         return liveMs;
     }
 
+    /**
+     * When the first replica began with nothing of all whose cells were merged here, in whole and through whichever others; 0 if that is not
+     * known. One of another origin may never have had what it lacks.
+     */
+    long originMs() {
+        return originMs;
+    }
+
+    /** Kept by the next note or snapshot. */
+    void originIs(long ms) {
+        originMs = ms;
+    }
+
     /** Whether nothing is known of the partition here: nothing has ever happened to it, or nothing since it was {@link Mark#cleared}. */
     boolean isBlank() {
         return seq == 0 || droppedSeq > seq;
@@ -163,6 +177,7 @@ final class PartitionState {
             case Event.Live live -> {
                 isCopying = false;
                 liveMs = live.ms();
+                originMs = live.originMs();
             }
         }
         return this;
@@ -315,7 +330,9 @@ final class PartitionState {
             }
         }
         return new Unsaved(
-                new Mark(seq, frontierMs, droppedSeq, logs.all(), isCopying, liveMs), rows, List.copyOf(dropped));
+                new Mark(seq, frontierMs, droppedSeq, logs.all(), isCopying, liveMs, originMs),
+                rows,
+                List.copyOf(dropped));
     }
 
     /** The snapshot taken at this number is stored. */
@@ -337,6 +354,7 @@ final class PartitionState {
         state.droppedSeq = mark.droppedSeq();
         state.isCopying = mark.isCopying();
         state.liveMs = mark.liveMs();
+        state.originMs = mark.originMs();
         state.isLastUnknown = true;
         mark.logs().forEach(state.logs::reached);
         rows.sort(Comparator.comparingLong(Slice.Changed::seq));
@@ -351,10 +369,17 @@ final class PartitionState {
     record Changes(List<Entry> entries, Cursor next, boolean more) {}
 
     /** The numbers of a state and the positions in siblings' logs, as a snapshot's header holds them. */
-    record Mark(long seq, long frontierMs, long droppedSeq, List<LogPosition> logs, boolean isCopying, long liveMs) {
+    record Mark(
+            long seq,
+            long frontierMs,
+            long droppedSeq,
+            List<LogPosition> logs,
+            boolean isCopying,
+            long liveMs,
+            long originMs) {
         /** Of a state whose content was cleared: not even who has had all of it can go on from there, as others went on without it. */
         static Mark cleared(long seq) {
-            return new Mark(seq, 0, seq + 1, List.of(), false, 0);
+            return new Mark(seq, 0, seq + 1, List.of(), false, 0, 0);
         }
     }
 

@@ -78,7 +78,7 @@ final class Replicator {
         arrived.clear();
         siblings = List.of();
         areAllKnown = false;
-        notes.end();
+        notes.recovered(state, ports.clock().nowMs());
         onState = listener;
         onState.accept(following.own());
         shipping.restart(state.seq());
@@ -248,9 +248,8 @@ final class Replicator {
             return false;
         }
         // A log that was followed has forgotten something since: perhaps an old removal, by a client that was offline.
-        boolean isPassed = !shipment.isGood()
-                && following.isOfThisRun(shipment)
-                && shipment.frontierMs() >= Math.max(1, state.frontierMs());
+        boolean isPassed =
+                !shipment.isGood() && following.isOfThisRun(shipment) && shipment.frontierMs() >= state.frontierMs();
         boolean mustCompare = following.isBehindFrontier()
                 || ((isPassed || isForgotten(shipment.frontierMs(), state))
                         && following.mustCompareBehindFrontier(shipment.who()));
@@ -276,12 +275,14 @@ final class Replicator {
             return Outcome.NONE; // or one that came late would have the next question asked twice
         }
         Comparison one = comparison.get();
-        boolean isKeepingAll = !following.isBehindFrontier();
+        boolean wasBehind = following.isBehindFrontier();
         Repair.Changes changes = take.apply(one);
-        if (isForgotten(changes.frontierMs(), state)) {
+        if (following.own() != ReplicaState.NEW && !one.isOfOneOrigin(state)) {
+            following.keepAll();
+        } else if (isForgotten(changes.frontierMs(), state)) {
             following.mustCompareBehindFrontier(one.with().id());
         }
-        if (isKeepingAll && following.isBehindFrontier()) {
+        if (wasBehind != following.isBehindFrontier()) {
             // The frontier is not advanced before that is done: a restart would not know any more that it is to be.
             return new Outcome(List.of(), now -> begin(one.with(), now));
         }
@@ -326,6 +327,7 @@ final class Replicator {
             case Repair.Next.Ask ask -> ports.peers().tell(one.with().id(), partition, ask.question());
             case Repair.Next.Done done -> {
                 comparison = Optional.empty();
+                one.done(state);
                 Sibling with = one.with();
                 if (patrol.ended(with.id())) {
                     handOver.inherited(with.id(), done.seq(), state);
@@ -351,7 +353,6 @@ final class Replicator {
         if (comparison.isEmpty() && isLive() && !takesNothing) {
             patrol.nextAsking().ifPresent(sibling -> begin(sibling, state));
         }
-        shipping.is(following.own(), state.seq());
         onState.accept(following.own());
     }
 

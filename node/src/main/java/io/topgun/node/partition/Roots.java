@@ -12,10 +12,12 @@ import java.util.TreeSet;
  *
  * @param seq of the replica when it answered
  * @param frontierMs at which it was pruned
+ * @param originMs see {@link PartitionState#originMs}
  * @param digest of all its maps together
  * @param more whether maps follow behind the last of these
  */
-public record Roots(long tag, int partition, long seq, long frontierMs, long digest, List<Root> roots, boolean more)
+public record Roots(
+        long tag, int partition, long seq, long frontierMs, long originMs, long digest, List<Root> roots, boolean more)
         implements ClusterMessage {
     public Roots {
         roots = List.copyOf(roots);
@@ -45,7 +47,7 @@ public record Roots(long tag, int partition, long seq, long frontierMs, long dig
                 bytes += root.approximateBytes();
             }
         }
-        return new Roots(read.tag(), partition, state.seq(), state.frontierMs(), digest, roots, more);
+        return new Roots(read.tag(), partition, state.seq(), state.frontierMs(), state.originMs(), digest, roots, more);
     }
 
     static Root root(PartitionState state, String map) {

@@ -17,8 +17,6 @@ final class Shipping {
     private final Tail tail;
     private final Followers followers = new Followers();
     private final Laps laps = new Laps();
-    /** Number of the last change when the replica became live. */
-    private long liveSeq = Long.MAX_VALUE;
 
     /** A log that is shipped, of this run of a node and its store. */
     Shipping(NodeInfo self, Lineage lineage, int tailBytesMax) {
@@ -45,12 +43,6 @@ final class Shipping {
     void restart(long seq) {
         tail.restart(seq);
         followers.restart();
-        liveSeq = Long.MAX_VALUE;
-    }
-
-    /** The replica is this, behind a change. */
-    void is(ReplicaState own, long seq) {
-        liveSeq = own == ReplicaState.LIVE ? Math.min(liveSeq, seq) : Long.MAX_VALUE;
     }
 
     /** A change is in the journal. */
@@ -126,7 +118,7 @@ final class Shipping {
             laps.end(follow.who());
         }
         LogPosition next = position(changes.next(), !changes.more());
-        return Optional.of(shipment(from, next, changes.more(), blocks(changes.entries()), state, own));
+        return Optional.of(shipment(from, true, next, changes.more(), blocks(changes.entries()), state, own));
     }
 
     private Optional<Replication.Shipment> written(
@@ -139,17 +131,11 @@ final class Shipping {
         }
         Tail.Run run = tail.since(from.seq(), follow.bytesMax());
         LogPosition next = position(new Cursor(run.toSeq(), state.droppedSeq()), true);
-        return Optional.of(shipment(from, next, run.more(), run.blocks(), state, own));
+        return Optional.of(shipment(from, true, next, run.more(), run.blocks(), state, own));
     }
 
-    /**
-     * Who followed this run of the node takes the frontier to say that what is not here was forgotten. But the replica may have become live
-     * since on an old copy, or on a part: then that is left to the comparison.
-     */
     private Replication.Shipment refusal(LogPosition from, PartitionState state, ReplicaState own) {
-        boolean isOfBefore = from.isComplete() && from.incarnation() == self.incarnation() && from.seq() <= liveSeq;
-        long frontierMs = isOfBefore ? 0 : state.frontierMs();
-        return new Replication.Shipment(self.id(), from, false, from, false, List.of(), frontierMs, own);
+        return shipment(from, false, from, false, List.of(), state, own);
     }
 
     private boolean isOfThisLog(LogPosition position, PartitionState state) {
@@ -164,12 +150,13 @@ final class Shipping {
 
     private Replication.Shipment shipment(
             LogPosition from,
+            boolean isGood,
             LogPosition next,
             boolean more,
             List<byte[]> blocks,
             PartitionState state,
             ReplicaState own) {
-        return new Replication.Shipment(self.id(), from, true, next, more, blocks, state.frontierMs(), own);
+        return new Replication.Shipment(self.id(), from, isGood, next, more, blocks, state.frontierMs(), own);
     }
 
     private static List<byte[]> blocks(List<Entry> entries) {

@@ -66,10 +66,11 @@ class FormatsTest {
     @Test
     void shouldReadAndWriteWhetherThePartitionIsCopiedAndWhenItsReplicaWasLive() {
         PartitionState state = Histories.state().apply(written(new Event.Copying(), "01"));
-        assertMark("0000000000000001" + "00".repeat(17) + "01" + "0000000000000000", state);
-        state.apply(written(new Event.Live(0x0102030405060708L), "000102030405060708"));
-        assertMark("0000000000000002" + "00".repeat(17) + "00" + "0102030405060708", state);
-        assertEquals(new Event.Live(0), SERIALIZER.fromBinary(new byte[1], "C1"), "as it was before");
+        assertMark("0000000000000001" + "00".repeat(17) + "01" + "00".repeat(16), state);
+        state.apply(written(new Event.Live(0x0102030405060708L, 9), "00" + "0102030405060708" + "0000000000000009"));
+        assertMark("0000000000000002" + "00".repeat(17) + "00" + "0102030405060708" + "0000000000000009", state);
+        assertEquals(new Event.Live(0, 0), SERIALIZER.fromBinary(new byte[1], "C1"), "as it was before");
+        assertEquals(new Event.Live(8, 0), SERIALIZER.fromBinary(HexFormat.of().parseHex("000000000000000008"), "C1"));
     }
 
     private static Event written(Event event, String hex) {
@@ -90,10 +91,11 @@ class FormatsTest {
     @Test
     void shouldReadTheHeadersOfEarlierVersions() {
         String numbers = "0000000000000005" + "0000000000000006" + "0000000000000007";
-        PartitionState.Mark mark = new PartitionState.Mark(5, 6, 7, List.of(), false, 0);
+        PartitionState.Mark mark = new PartitionState.Mark(5, 6, 7, List.of(), false, 0, 0);
         assertEquals(mark, SnapshotCodec.mark(HexFormat.of().parseHex("01" + numbers)));
         assertEquals(mark, SnapshotCodec.mark(HexFormat.of().parseHex("02" + numbers + "00")));
-        PartitionState.Mark copying = new PartitionState.Mark(5, 6, 7, List.of(), true, 0);
+        assertEquals(mark, SnapshotCodec.mark(HexFormat.of().parseHex("03" + numbers + "00".repeat(10))));
+        PartitionState.Mark copying = new PartitionState.Mark(5, 6, 7, List.of(), true, 0, 0);
         assertEquals(copying, SnapshotCodec.mark(HexFormat.of().parseHex("02" + numbers + "00" + "01")));
     }
 
@@ -107,7 +109,7 @@ class FormatsTest {
         state.apply(new Event.Shipped(position(3, true), ENTRIES, block()));
         RowsSnapshot snapshot = (RowsSnapshot) new SnapshotCodec(new CellCodec(), Histories.SIP).toJournal(state);
         byte[] header = snapshot.header();
-        assertEquals(35 + Logs.MAX * 25, header.length);
+        assertEquals(43 + Logs.MAX * 25, header.length);
         assertEquals(
                 "0000000000000003" + "0000000000000003" + "000000000000010e" + "01",
                 HexFormat.of().formatHex(header, header.length - 34, header.length - 9));

@@ -14,7 +14,7 @@ class LiveNotesTest {
 
     private void assertNotes(List<Long> expected, double day) {
         List<Event> noted = notes.at((long) (day * DAY_MS), state);
-        assertEquals(expected.stream().map(ms -> new Event.Live(ms * DAY_MS)).toList(), noted);
+        assertEquals(expected.stream().map(ms -> new Event.Live(ms * DAY_MS, 0)).toList(), noted);
         noted.forEach(state::apply);
     }
 
@@ -32,7 +32,7 @@ class LiveNotesTest {
     @Test
     void shouldNoteItAtOnceWhereAnEarlierNoteHoldsNoMore() {
         for (Event earlier : List.of(new Event.Copying(), new Event.HandedOver(1))) {
-            state.apply(new Event.Live(DAY_MS)).apply(earlier);
+            state.apply(new Event.Live(DAY_MS, 0)).apply(earlier);
             assertNotes(List.of(1L), 1);
             assertNotes(List.of(), 1);
         }

@@ -50,15 +50,16 @@ class ReturningReplicaTest {
         }
     }
 
-    /** It was there until a moment ago, though nothing was ever forgotten in the partition; meanwhile the disk of the other was lost. */
-    @Test
-    void shouldKeepWhatANewSiblingLacksWhenItWasAwayForAMoment() {
+    /** It was there until a moment ago, or long ago, and nothing was ever forgotten in the partition; meanwhile the disk of the other was lost. */
+    @ParameterizedTest
+    @ValueSource(ints = {900, 110})
+    void shouldKeepWhatANewSiblingLacks(int awayFromMs) {
         SimulatedReplicas replicas = new SimulatedReplicas(2);
         SimulatedReplicas.Machine away = replicas.machines.getFirst();
         SimulatedReplicas.Machine there = replicas.machines.getLast();
         replicas.machines.forEach(SimulatedReplicas.Machine::start);
         write(away, "old", value(100, 1));
-        write(away, "k", value(900, 1));
+        write(away, "k", value(awayFromMs, 1));
         replicas.settle();
         away.stop();
         there.wipe();
@@ -101,9 +102,10 @@ class ReturningReplicaTest {
         }
     }
 
-    /** That one gave up waiting for it in the midst of its copy. */
-    @Test
-    void shouldKeepWhatAPartLacksThatHasForgottenSomethingSince() {
+    /** That one gave up waiting for it in the midst of its copy; and has not taken the rest either if it was back for a moment. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepWhatAPartLacksThatHasForgottenSomethingSince(boolean wasBack) {
         SimulatedReplicas replicas = new SimulatedReplicas(2);
         SimulatedReplicas.Machine whole = replicas.machines.getFirst();
         SimulatedReplicas.Machine part = replicas.machines.getLast();
@@ -124,6 +126,14 @@ class ReturningReplicaTest {
         replicas.pass(3_600_000);
         assertEquals(ReplicaState.LIVE, part.own());
         assertTrue(part.state.size() < 50);
+        if (wasBack) {
+            write(part, "later", value(910, 1));
+            whole.start();
+            while (whole.own() != ReplicaState.LIVE) {
+                replicas.deliver(0);
+            }
+            whole.stop();
+        }
         write(part, "own", removed(450));
         part.advanceFrontier(500);
         whole.start();
@@ -159,13 +169,14 @@ class ReturningReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldNotBringBackWhatWasRemovedAndForgottenMeanwhile(boolean isKnown) {
-        SimulatedReplicas replicas = new SimulatedReplicas(isKnown ? 3 : 2);
+        SimulatedReplicas replicas = new SimulatedReplicas(3);
         SimulatedReplicas.Machine there = replicas.machines.getFirst();
+        SimulatedReplicas.Machine between = replicas.machines.get(1);
         SimulatedReplicas.Machine away = replicas.machines.getLast();
+        away.start();
+        between.start();
         if (isKnown) {
-            replicas.machines.forEach(SimulatedReplicas.Machine::start);
-        } else {
-            away.start();
+            there.start();
         }
         replicas.settle();
         write(away, "gone", value(100, 1));
@@ -173,11 +184,13 @@ class ReturningReplicaTest {
         away.stop();
         if (!isKnown) {
             there.start();
+            replicas.settle();
         }
         write(there, "gone", removed(200));
         write(there, "k", value(400, 1));
         there.advanceFrontier(300);
         replicas.settle();
+        between.stop();
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
