@@ -22,6 +22,8 @@ export interface PendingOp extends Omit<NewOp, 'cell' | 'stamp'> {
   backsOff: boolean;
   /** It was sent, or may have been before it was taken over, and the server has not said that it did not take it. */
   mayBeTaken: boolean;
+  /** Some node has taken it, whatever another one says of it. */
+  isTaken?: boolean;
   /** It was sent while the object that it updates was still on its way. */
   mayBeEarly?: boolean;
   attempts: number;

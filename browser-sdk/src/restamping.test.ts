@@ -123,6 +123,29 @@ describe('a tag that the server may have taken', () => {
     expect(removed).toEqual(added);
   });
 
+  it('keeps its name if one node has taken it, though it is from the future of the next', async () => {
+    const bench = new Bench(new MemoryStore(), 3);
+    await bench.live();
+    const tag = add(bench);
+    await settle();
+    bench.accept(2);
+    bench.sender.goOffline();
+    await bench.live(NOW - HOUR);
+    await bench.refuseSent('FUTURE_STAMP', NOW - HOUR);
+    expect(tagsOf(bench)).toEqual([tag]);
+  });
+
+  it('is not sent again for an answer that names a higher level and takes nothing', async () => {
+    const bench = new Bench(new MemoryStore(), 3);
+    await bench.live();
+    add(bench);
+    await settle();
+    bench.accept(2);
+    bench.accept(3);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(bench.sent).toEqual([]);
+  });
+
   it('does not share its name with what is stamped while it is on its way', async () => {
     const bench = new Bench(new MemoryStore());
     bench.clock.observe(NOW, 0);

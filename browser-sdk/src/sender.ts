@@ -158,8 +158,9 @@ export class Sender {
     for (const { opId, code, text } of ack.rejections) {
       const op = this.outbox.get(opId);
       if (op?.state !== 'in-flight') continue;
-      op.mayBeTaken = code === 'NOT_PERSISTED' || code === 'OVERLOADED';
-      if (op.mayBeTaken || (code === 'FORBIDDEN' && (op.mayBeEarly || this.#isEarly(op)))) {
+      const isUnknown = code === 'NOT_PERSISTED' || code === 'OVERLOADED';
+      op.mayBeTaken = isUnknown || op.isTaken === true;
+      if (isUnknown || (code === 'FORBIDDEN' && (op.mayBeEarly || this.#isEarly(op)))) {
         untaken.push(op);
       } else if (code === 'FUTURE_STAMP') {
         this.outbox.hold(op, 'postponed');
@@ -263,7 +264,8 @@ export class Sender {
   }
 
   #accepted(ops: readonly PendingOp[], level: Level): void {
-    if (level > this.#highestLevel) {
+    for (const op of ops) op.isTaken = true;
+    if (ops.length > 0 && level > this.#highestLevel) {
       // As in a cluster that a second node has joined: it may have now what was taken below the level wanted.
       this.#highestLevel = level;
       for (const op of this.outbox.all()) if (op.state === 'accepted') this.outbox.ready(op);

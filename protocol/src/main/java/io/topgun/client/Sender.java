@@ -244,7 +244,7 @@ final class Sender {
         taken.forEach(this::take);
         List<PendingOp> ops =
                 taken.stream().filter(op -> op.state != State.DONE).toList();
-        if (reached.compareTo(highest) > 0) {
+        if (!taken.isEmpty() && reached.compareTo(highest) > 0) {
             highest = reached; // as in a cluster that a second node has joined
             repeatAccepted();
         }

@@ -235,6 +235,7 @@ class SenderTest {
         goLive(Level.APPLIED);
         CompletableFuture<Level> write = set("a", 1);
         accept(Level.APPLIED, nextOps(), 0);
+        accept(Level.PERSISTED, List.of(), 0); // as of a frame that was refused
         sender.wake(100_000);
         assertEquals(List.of(), nextOps());
         sender.goOffline();
