@@ -136,13 +136,23 @@ final class Admission {
             if (joined == state || (state != null && isForgotten(arriving.cell(), state))) {
                 continue;
             }
-            if (!isTrusted && staleness.isStale(arriving.cell(), isOther ? null : state)) {
-                stale++;
+            if (isTrusted || !staleness.isStale(arriving.cell(), isOther ? null : state)) {
+                take(entry, arriving.cell(), joined);
                 continue;
             }
-            take(entry, arriving.cell(), joined);
+            stale++;
+            // What a client has just added to it there is taken for being here, too.
+            new Remains(frontierMs).of(arriving.cell(), state).ifPresent(rest -> takeIfNew(entry, rest));
         }
         return new Arrival(takeChanges(), stale, clashes);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing
+    private void takeIfNew(Pending entry, Cell delta) {
+        Cell joined = entry.state == null ? delta : Kinds.merge(entry.state, delta);
+        if (joined != entry.state) {
+            take(entry, delta, joined);
+        }
     }
 
     /** Whether it was removed before the state's cell came in its place: as one of another kind it would outdo that. */
