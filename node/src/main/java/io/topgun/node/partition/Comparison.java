@@ -60,7 +60,7 @@ final class Comparison {
 
     Repair.Changes on(Roots roots, PartitionState state) {
         tries = 0;
-        originMs = roots.originMs();
+        originMs = Math.max(originMs, roots.originMs()); // of an earlier one, taken meanwhile, not all is fetched
         return repair.on(roots, state);
     }
 

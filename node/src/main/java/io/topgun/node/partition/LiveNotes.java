@@ -21,11 +21,11 @@ final class LiveNotes {
         this.everyMs = retention.toMillis() / 10;
     }
 
-    /** It has recovered at this time, which is its origin unless it has all of the partition as that was once. */
+    /** It has recovered at this time, which is its origin unless it is known to have been live. */
     void recovered(PartitionState state, long nowMs) {
         end();
         notedOriginMs = state.originMs();
-        if (state.isBlank() || state.isCopying()) {
+        if (state.liveMs() == 0 || state.isCopying()) {
             state.originIs(nowMs);
         }
     }
@@ -40,7 +40,10 @@ final class LiveNotes {
         long sinceMs = nowMs - state.liveMs();
         // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
         boolean isLate = isLive && sinceMs > 2 * everyMs;
-        boolean isOutdated = sinceMs >= everyMs || state.originMs() != notedOriginMs;
+        if (!isLive && state.liveMs() > 0 && sinceMs > 2 * everyMs) {
+            state.originIs(nowMs); // it may be live alone, and lack what has grown old since
+        }
+        boolean isOutdated = sinceMs >= everyMs || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
         boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (isOutdated && !isLate);
         if (state.isBlank()) {
             return List.of();

@@ -182,7 +182,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
             // What is read again counts too: else who is killed again and again would have more to read each time.
             unsavedBytes += isRecovered ? 0 : event.block().length;
             // The empty state outlives a restart after a journal failure, so it must never be the one that changes.
-            PartitionState next = state == nothing ? new PartitionState(codec, ports.sip()) : state;
+            PartitionState next = state == nothing ? nothing.ofSameOrigin() : state;
             return isRecovered ? selected.apply(next, event) : next.apply(event);
         };
     }

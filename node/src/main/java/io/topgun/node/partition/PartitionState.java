@@ -106,11 +106,18 @@ final class PartitionState {
     }
 
     /**
-     * When the first replica began with nothing of all whose cells were merged here, in whole and through whichever others; 0 if that is not
-     * known. One of another origin may never have had what it lacks.
+     * When the first replica began, with nothing or anew on an old copy, of all whose cells were merged here in whole, through whichever
+     * others; 0 if that is not known. One of another origin may never have had what it lacks.
      */
     long originMs() {
         return originMs;
+    }
+
+    /** A state to which nothing has happened. */
+    PartitionState ofSameOrigin() {
+        PartitionState blank = new PartitionState(codec, sip);
+        blank.originMs = originMs;
+        return blank;
     }
 
     /** Kept by the next note or snapshot. */

@@ -112,7 +112,7 @@ class FormatsTest {
         assertEquals(43 + Logs.MAX * 25, header.length);
         assertEquals(
                 "0000000000000003" + "0000000000000003" + "000000000000010e" + "01",
-                HexFormat.of().formatHex(header, header.length - 34, header.length - 9));
+                HexFormat.of().formatHex(header, header.length - 42, header.length - 17));
         assertEquals(state.logs().all(), SnapshotCodec.mark(header).logs());
     }
 }

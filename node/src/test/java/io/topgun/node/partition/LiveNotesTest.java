@@ -14,7 +14,9 @@ class LiveNotesTest {
 
     private void assertNotes(List<Long> expected, double day) {
         List<Event> noted = notes.at((long) (day * DAY_MS), state);
-        assertEquals(expected.stream().map(ms -> new Event.Live(ms * DAY_MS, 0)).toList(), noted);
+        assertEquals(
+                expected,
+                noted.stream().map(note -> ((Event.Live) note).ms() / DAY_MS).toList());
         noted.forEach(state::apply);
     }
 

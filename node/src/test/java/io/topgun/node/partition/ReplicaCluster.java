@@ -170,8 +170,8 @@ final class ReplicaCluster implements AutoCloseable {
         }
 
         Set<Entry> content() {
-            ReadReply.Chunk chunk = (ReadReply.Chunk)
-                    ask(replyTo -> new PartitionReplica.Read(0, MAPS, Cursor.START, 100 << 20, replyTo));
+            ReadReply.Chunk chunk = (ReadReply.Chunk) this.<ReadReply>ask(
+                    replyTo -> new PartitionReplica.Read(0, MAPS, Cursor.START, 100 << 20, replyTo));
             return Set.copyOf(chunk.entries());
         }
 
@@ -186,16 +186,21 @@ final class ReplicaCluster implements AutoCloseable {
         List<Long> digests() {
             List<Long> all = new ArrayList<>();
             for (String map : MAPS) {
-                ReadReply.Digests digests =
-                        (ReadReply.Digests) ask(replyTo -> new PartitionReplica.ReadDigests(0, map, 1, 8, replyTo));
+                ReadReply.Digests digests = (ReadReply.Digests)
+                        this.<ReadReply>ask(replyTo -> new PartitionReplica.ReadDigests(0, map, 1, 8, replyTo));
                 Arrays.stream(digests.digests()).forEach(all::add);
             }
             return all;
         }
 
-        private ReadReply ask(Function<ActorRef<ReadReply>, PartitionReplica.Command> how) {
+        long originMs() {
+            return this.<Roots>ask(replyTo -> new PartitionReplica.ReadRoots(0, 0, "", 0, replyTo))
+                    .originMs();
+        }
+
+        private <T> T ask(Function<ActorRef<T>, PartitionReplica.Command> how) {
             Running now = running();
-            return AskPattern.<PartitionReplica.Command, ReadReply>ask(now.replica, how, WAIT, now.kit.scheduler())
+            return AskPattern.<PartitionReplica.Command, T>ask(now.replica, how, WAIT, now.kit.scheduler())
                     .toCompletableFuture()
                     .join();
         }
@@ -233,7 +238,7 @@ final class ReplicaCluster implements AutoCloseable {
         void spawn() {
             NodeClock clock = new NodeClock(
                     new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(60)),
-                    () -> 1_000_000,
+                    () -> 1_000_000 + machine.disk, // a later disk begins later
                     () -> 1_000_000);
             InHand inHand = new InHand();
             replica = kit.spawn(PartitionReplica.create(

@@ -54,6 +54,27 @@ class ReplicationTest {
     }
 
     @Test
+    void shouldHaveAnotherOriginOnAnEmptyDiskUntilItHasTheRest() {
+        try (ReplicaCluster cluster = cluster(dir, Map.of())) {
+            ReplicaCluster.Machine wiped = cluster.machines.getFirst();
+            ReplicaCluster.Machine away = cluster.machines.getLast();
+            fill(wiped, "k", 100);
+            await().atMost(ReplicaCluster.WAIT).until(() -> away.originMs() == wiped.originMs());
+            long first = away.originMs();
+            cluster.machines.forEach(ReplicaCluster.Machine::kill);
+            wiped.wipe();
+            wiped.start();
+            wiped.awaitLive();
+            wiped.write(Level.PERSISTED, "new", value(5, 1)).join();
+            assertTrue(0 < first && first < wiped.originMs());
+            away.start();
+            away.awaitLive();
+            await().atMost(ReplicaCluster.WAIT).until(() -> away.originMs() == wiped.originMs());
+            assertEquals(101, wiped.content().size());
+        }
+    }
+
+    @Test
     void shouldHaveEverywhereWhatIsWrittenAnywhere() {
         try (ReplicaCluster cluster = cluster(dir, Map.of())) {
             for (ReplicaCluster.Machine machine : cluster.machines) {

@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
+import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.Op;
 import java.util.List;
 import java.util.Map;
@@ -76,9 +78,10 @@ class ReturningReplicaTest {
         }
     }
 
-    /** That one was away for longer than the retention, and is live again while the other is away for a moment. */
-    @Test
-    void shouldKeepWhatAnOldCopyLacksThatHasForgottenSomethingSince() {
+    /** That one was away for longer than the retention, and is live again while the other, which may have met it, is away for a moment. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepWhatAnOldCopyLacksThatHasForgottenSomethingSince(boolean haveMet) {
         SimulatedReplicas replicas = new SimulatedReplicas(2);
         SimulatedReplicas.Machine away = replicas.machines.getFirst();
         SimulatedReplicas.Machine old = replicas.machines.getLast();
@@ -91,8 +94,20 @@ class ReturningReplicaTest {
             write(away, "k", value(ms, 1));
             replicas.pass(1_000);
         }
-        away.stop();
-        old.start();
+        if (haveMet) {
+            old.start();
+            write(old, "met", value(900, 1));
+            while (!SimulatedReplicas.content(away.state).containsKey("m/met")) {
+                replicas.network.messages.removeIf(
+                        message -> message.command() instanceof Replication.Follow && message.from() == old);
+                replicas.deliver(0);
+            }
+            away.stop();
+        } else {
+            away.stop();
+            old.start();
+        }
+        replicas.settle();
         write(old, "before", removed(150));
         old.advanceFrontier(650);
         away.start();
@@ -196,6 +211,17 @@ class ReturningReplicaTest {
         for (SimulatedReplicas.Machine machine : replicas.machines) {
             assertEquals(Set.of("m/k"), SimulatedReplicas.content(machine.state).keySet());
         }
+    }
+
+    /** Its sibling goes on to acknowledge it. */
+    @Test
+    void shouldGiveWhatIsNewInACellThatHasSomethingForgotten() {
+        PartitionState live = Histories.state().apply(new Event.FrontierAdvanced(300));
+        Cell fresh = OrCell.add(Stamp.of(900, 0, "w"), new byte[] {2});
+        Cell whole = fresh.merge(OrCell.add(Stamp.of(100, 0, "w"), new byte[] {1}));
+        List<Entry> taken =
+                live.arrive(List.of(new Entry("m", "k", whole)), false).effects();
+        assertEquals(List.of(new Entry("m", "k", fresh)), taken);
     }
 
     /** It has nothing to compare, and nothing that it could bring back. */
