@@ -60,10 +60,20 @@ class ClusterIT {
 
     @Test
     void shouldHaveThreeReplicasOfEverythingAgainWhenAKilledNodeIsBack() throws Exception {
-        String tls = tls("ours");
-        try (NodeProcess first = start("1", tls);
-                NodeProcess second = join("2", first, tls);
-                NodeProcess third = join("3", first, tls)) {
+        killAndBringBack("");
+    }
+
+    /** Which takes nearly twice as long without the optimizing compiler. */
+    @Test
+    @Tag("slow")
+    void soItIsWithTls() throws Exception {
+        killAndBringBack(tls("ours"));
+    }
+
+    private void killAndBringBack(String settings) throws Exception {
+        try (NodeProcess first = start("1", settings);
+                NodeProcess second = join("2", first, settings);
+                NodeProcess third = join("3", first, settings)) {
             awaitLive(3, first, second, third);
             assertNothingIsLostUnderALock(first, second, third);
             try (SteadyWriter writer = new SteadyWriter(first.sync(), "steady");
@@ -80,7 +90,7 @@ class ClusterIT {
                 awaitLive(2, first, second);
                 int before = writer.acknowledgedCount();
                 await().atMost(PATIENCE).until(() -> writer.acknowledgedCount() > before + 200);
-                try (NodeProcess again = join("3", first, tls)) {
+                try (NodeProcess again = join("3", first, settings)) {
                     awaitLive(3, first, second, again);
                     assertEquals(200, again.get("/health/ready").statusCode());
                     writer.stop();
@@ -225,12 +235,16 @@ class ClusterIT {
 
     @Test
     void shouldTakeOnlyNodesWithACertificateOfItsAuthority() throws Exception {
-        try (NodeProcess first = start("1", tls("ours"));
+        String ours = tls("ours");
+        try (NodeProcess first = start("1", ours);
                 NodeProcess stranger = join("2", first, tls("theirs"));
                 NodeProcess plain = join("3", first, "pekko.cluster.seed-node-timeout = 1s\n")) {
             await().atMost(PATIENCE).until(() -> stranger.output().contains("SSLHandshakeException"));
             await().atMost(PATIENCE).until(() -> plain.output().contains("Couldn't join seed nodes"));
             assertEquals(1, first.metric("topgun_nodes"));
+            try (NodeProcess own = join("4", first, ours)) {
+                await().atMost(PATIENCE).until(() -> own.output().contains("This node has joined"));
+            }
             assertTrue(first.metric("topgun_certificate_left_seconds") > 0);
             Files.delete(dir.resolve("ours/tls.key"));
             assertEquals(0, first.metric("topgun_certificate_left_seconds"), "no node would take it again");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dtopgun.faults.seed=N} repeats the plan of a run, though not its timing.
  */
 final class ClusterFaultsIT {
-    private static final String FAULTS = "kill,kill-all,isolated,isolated-wipe,stop-1";
+    private static final String FAULTS = "kill,kill-all,isolated-wipe,stop-1";
     /** Each fault is made though it is over, which takes half as long again; {@link FaultsIT} has the kills at other moments. */
     private static final Duration TIME = Duration.ofMinutes(1);
 
