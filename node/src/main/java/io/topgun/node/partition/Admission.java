@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CellKind;
+import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
@@ -132,19 +133,32 @@ final class Admission {
             Cell state = entry.state;
             boolean isOther = state != null && state.kind() != arriving.cell().kind();
             clashes += isOther ? 1 : 0;
-            Cell joined = state == null ? arriving.cell() : Kinds.merge(state, arriving.cell());
-            if (joined == state || (state != null && isForgotten(arriving.cell(), state))) {
+            Cell cell = withOwnShares(arriving.cell(), state);
+            Cell joined = state == null ? cell : Kinds.merge(state, cell);
+            if (joined == state || (state != null && isForgotten(cell, state))) {
                 continue;
             }
-            if (isTrusted || !staleness.isStale(arriving.cell(), isOther ? null : state)) {
-                take(entry, arriving.cell(), joined);
+            if (isTrusted || !staleness.isStale(cell, isOther ? null : state)) {
+                take(entry, cell, joined);
                 continue;
             }
             stale++;
-            // What a client has just added to it there is taken for being here, too.
-            new Remains(frontierMs).of(arriving.cell(), state).ifPresent(rest -> takeIfNew(entry, rest));
+            // The rest may be what a client has just added there, which counts as replicated once this is answered.
+            new Remains(frontierMs).of(cell, state).ifPresent(rest -> takeIfNew(entry, rest));
         }
         return new Arrival(takeChanges(), stale, clashes);
+    }
+
+    /** A folded part takes the place of the shares that it covers, though it may lack one of them: so these are folded too, and the greater sum stays. */
+    private static Cell withOwnShares(Cell arriving, @Nullable Cell state) {
+        if (state instanceof CounterCell own
+                && arriving instanceof CounterCell theirs
+                && theirs.folded().isPresent()) {
+            return own.pruned(theirs.folded().get().ms() + CounterCell.SHARE_MS)
+                    .map(theirs::merge)
+                    .orElse(theirs);
+        }
+        return arriving;
     }
 
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing

@@ -1,5 +1,6 @@
 package io.topgun.node.partition;
 
+import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
@@ -30,6 +31,10 @@ final class Comparison {
 
     Sibling with() {
         return with;
+    }
+
+    Repair.Keep keep() {
+        return repair.keep();
     }
 
     /** What to do next; counted as asked at this time. */
@@ -69,9 +74,13 @@ final class Comparison {
         return repair.on(reply, state);
     }
 
-    /** Whether the sibling, which has answered, has had what is here: else what it lacks is not for that reason forgotten. */
-    boolean isOfOneOrigin(PartitionState state) {
-        return originMs == state.originMs();
+    /**
+     * Whether the sibling, which has answered, has had what is here: else what it lacks is not for that reason forgotten. It has if it is of the
+     * same origin, or the one that a new replica copies.
+     */
+    boolean hasHadAll(PartitionState state, ReplicaState own) {
+        return originMs == state.originMs()
+                || (own == ReplicaState.NEW && state.logs().of(with.storeId()).isPresent());
     }
 
     /** All that the sibling has is here; where that is the partition, so is all of its origin. */

@@ -10,8 +10,9 @@ import java.util.List;
 final class LiveNotes {
     private final long storeId;
     private final long everyMs;
-    /** Whether it has looked since it was live. */
     private boolean isLive;
+    /** Whether it has looked since it is live. */
+    private boolean hasLooked;
 
     private long notedOriginMs;
 
@@ -23,32 +24,34 @@ final class LiveNotes {
 
     /** It has recovered at this time, which is its origin unless it is known to have been live. */
     void recovered(PartitionState state, long nowMs) {
-        end();
+        isLive(false, state, nowMs);
         notedOriginMs = state.originMs();
         if (state.liveMs() == 0 || state.isCopying()) {
             state.originIs(nowMs);
         }
     }
 
-    /** It is not live (any more). */
-    void end() {
-        isLive = false;
-    }
-
-    /** What a live one notes at this time. */
-    List<Event> at(long nowMs, PartitionState state) {
-        long sinceMs = nowMs - state.liveMs();
-        // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
-        boolean isLate = isLive && sinceMs > 2 * everyMs;
-        if (!isLive && state.liveMs() > 0 && sinceMs > 2 * everyMs) {
+    /** It is live or not from now on, which no sibling knows yet: none may take the origin of one that was away for long. */
+    void isLive(boolean now, PartitionState state, long nowMs) {
+        if (now && !isLive && state.liveMs() > 0 && nowMs - state.liveMs() > 2 * everyMs) {
             state.originIs(nowMs); // it may be live alone, and lack what has grown old since
         }
-        boolean isOutdated = sinceMs >= everyMs || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
-        boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (isOutdated && !isLate);
-        if (state.isBlank()) {
+        isLive = now;
+        hasLooked &= now;
+    }
+
+    /** What it notes at this time. */
+    List<Event> at(long nowMs, PartitionState state) {
+        if (!isLive || state.isBlank()) {
             return List.of();
         }
-        isLive = true;
+        long sinceMs = nowMs - state.liveMs();
+        // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
+        boolean isLate = hasLooked && sinceMs > 2 * everyMs;
+        // A note from the future is of a clock that was wrong.
+        boolean isOutdated = Math.abs(sinceMs) >= everyMs || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
+        boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (isOutdated && !isLate);
+        hasLooked = true;
         if (!isDue) {
             return List.of();
         }

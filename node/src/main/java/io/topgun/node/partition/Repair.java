@@ -89,6 +89,10 @@ final class Repair {
         this.keep = keep;
     }
 
+    Keep keep() {
+        return keep;
+    }
+
     /** What to do next, once the changes so far are applied; the same until it was answered. */
     Next next(PartitionState own) {
         if (next.isEmpty()) {

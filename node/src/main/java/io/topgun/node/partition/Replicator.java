@@ -103,12 +103,7 @@ final class Replicator {
     }
 
     private List<Event> note(PartitionState state) {
-        if (!isLive()) {
-            notes.end();
-        }
-        return isLive() && ports.storeFault().get().isEmpty()
-                ? notes.at(ports.clock().nowMs(), state)
-                : List.of();
+        return ports.storeFault().get().isEmpty() ? notes.at(ports.clock().nowMs(), state) : List.of();
     }
 
     boolean isLive() {
@@ -275,14 +270,13 @@ final class Replicator {
             return Outcome.NONE; // or one that came late would have the next question asked twice
         }
         Comparison one = comparison.get();
-        boolean wasBehind = following.isBehindFrontier();
         Repair.Changes changes = take.apply(one);
-        if (following.own() != ReplicaState.NEW && !one.isOfOneOrigin(state)) {
+        if (!one.hasHadAll(state, following.own())) {
             following.keepAll();
         } else if (isForgotten(changes.frontierMs(), state)) {
             following.mustCompareBehindFrontier(one.with().id());
         }
-        if (wasBehind != following.isBehindFrontier()) {
+        if (one.keep() != keep()) {
             // The frontier is not advanced before that is done: a restart would not know any more that it is to be.
             return new Outcome(List.of(), now -> begin(one.with(), now));
         }
@@ -314,9 +308,12 @@ final class Replicator {
         return frontierMs > Math.max(state.frontierMs() + settings.retention().toMillis(), state.liveMs());
     }
 
+    private Repair.Keep keep() {
+        return following.isBehindFrontier() ? Repair.Keep.FRESH : Repair.Keep.ALL;
+    }
+
     private void begin(Sibling with, PartitionState state) {
-        Repair.Keep keep = following.isBehindFrontier() ? Repair.Keep.FRESH : Repair.Keep.ALL;
-        comparison = Optional.of(new Comparison(with, new Repair(asker, keep), isTrusted(with.state())));
+        comparison = Optional.of(new Comparison(with, new Repair(asker, keep()), isTrusted(with.state())));
         ports.replicas().metrics().compared();
         goOn(comparison.get(), state);
     }
@@ -353,6 +350,7 @@ final class Replicator {
         if (comparison.isEmpty() && isLive() && !takesNothing) {
             patrol.nextAsking().ifPresent(sibling -> begin(sibling, state));
         }
+        notes.isLive(isLive(), state, ports.clock().nowMs());
         onState.accept(following.own());
     }
 

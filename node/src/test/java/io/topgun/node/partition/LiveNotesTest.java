@@ -13,6 +13,7 @@ class LiveNotesTest {
     private final PartitionState state = Histories.state();
 
     private void assertNotes(List<Long> expected, double day) {
+        notes.isLive(true, state, (long) (day * DAY_MS));
         List<Event> noted = notes.at((long) (day * DAY_MS), state);
         assertEquals(
                 expected,
@@ -27,7 +28,7 @@ class LiveNotesTest {
         assertNotes(List.of(100L), 100);
         assertNotes(List.of(), 102.9);
         assertNotes(List.of(103L), 103);
-        notes.end();
+        notes.isLive(false, state, 103 * DAY_MS);
         assertNotes(List.of(140L), 140);
     }
 
@@ -38,6 +39,15 @@ class LiveNotesTest {
             assertNotes(List.of(1L), 1);
             assertNotes(List.of(), 1);
         }
+    }
+
+    /** Else it would take itself for having been there, however long it is away. */
+    @Test
+    void shouldTakeBackWhatItNotedByAClockThatWasAhead() {
+        state.apply(new Event.FrontierAdvanced(1));
+        assertNotes(List.of(400L), 400);
+        assertNotes(List.of(), 399);
+        assertNotes(List.of(100L), 100);
     }
 
     /** Its machine was asleep, say: it does not know yet that the others have gone on without it. */

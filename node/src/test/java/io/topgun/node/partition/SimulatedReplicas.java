@@ -200,7 +200,7 @@ final class SimulatedReplicas {
             return incarnations.of(0).includes(position.incarnation(), position.seq());
         }
 
-        private void report(ReplicaState own) {
+        void report(ReplicaState own) {
             if (own != own()) {
                 info = info(own);
                 viewChanged();
@@ -235,6 +235,10 @@ final class SimulatedReplicas {
             }
             Submission submission = new Submission(1, Level.REPLICATED, all -> whenDone.accept(all.level()));
             replicator.orElseThrow().complete(submission, List.of());
+        }
+
+        void write(String key, Cell delta) {
+            write(List.of(new Op(0, "m", key, delta)), level -> {});
         }
 
         void advanceFrontier(long ms) {
@@ -289,7 +293,7 @@ final class SimulatedReplicas {
         return state.arrive(List.of(entry), true).effects().isEmpty();
     }
 
-    private ClusterView view(Machine looking) {
+    ClusterView view(Machine looking) {
         List<NodeInfo> nodes = new ArrayList<>();
         for (Machine machine : machines) {
             if (machine == looking || (machine.own() != ReplicaState.ABSENT && network.connects(looking, machine))) {
@@ -371,13 +375,18 @@ final class SimulatedReplicas {
     /** Lets everything arrive, in order, and some time pass, until all are quiet. */
     void settle() {
         for (int round = 0; round < 60; round++) {
-            for (int i = 0; i < 20_000 && !network.isQuiet(); i++) {
-                deliver(0);
-            }
-            if (!network.isQuiet()) {
-                throw new AssertionError("never quiet: " + network);
-            }
+            deliverAll();
             pass(2_000);
+        }
+    }
+
+    /** The same while no time passes. */
+    void deliverAll() {
+        for (int i = 0; i < 20_000 && !network.isQuiet(); i++) {
+            deliver(0);
+        }
+        if (!network.isQuiet()) {
+            throw new AssertionError("never quiet: " + network);
         }
     }
 
