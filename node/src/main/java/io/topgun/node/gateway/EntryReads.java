@@ -13,12 +13,15 @@ import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Entry;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 
 /**
@@ -45,7 +48,7 @@ public final class EntryReads {
         this.patience = patience;
     }
 
-    /** The entry as its replicas have it together, which is none or one; empty if one of them does not answer. */
+    /** The entry as its replicas have it together, which is none or one; empty if that cannot be told now. */
     CompletionStage<Optional<List<Entry>>> read(String map, String key) {
         int partition = Partitions.of(key);
         ClusterView view = directory.view();
@@ -62,7 +65,11 @@ public final class EntryReads {
         Heard heard = new Heard(running.size());
         Answers.Address address = answers.open(heard::on);
         long tag = address.firstTag();
+        Set<Long> ofLive = new HashSet<>();
         for (NodeInfo node : running) {
+            if (node.replicas().of(partition) == ReplicaState.LIVE) {
+                ofLive.add(tag);
+            }
             var question =
                     new PartitionReplica.ReadBuckets(tag++, map, DEPTH, List.of(bucket), BYTES_MAX, address.ref());
             peers.tell(node.id(), partition, question);
@@ -71,7 +78,7 @@ public final class EntryReads {
                 .completeOnTimeout(Done.getInstance(), patience.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(done -> {
                     answers.close(address);
-                    return heard.entry(key);
+                    return heard.entry(key, ofLive);
                 });
     }
 
@@ -94,16 +101,22 @@ public final class EntryReads {
             }
         }
 
-        synchronized Optional<List<Entry>> entry(String key) {
-            if (byTag.size() < asked) {
-                return Optional.empty();
-            }
-            return Optional.of(byTag.values().stream()
-                    .flatMap(List::stream)
+        /** What no live one has may have been removed and forgotten; else they have it in a moment. */
+        synchronized Optional<List<Entry>> entry(String key, Set<Long> ofLive) {
+            List<Entry> entry = merged(key, ofLive::contains);
+            return byTag.size() == asked && entry.equals(merged(key, tag -> true))
+                    ? Optional.of(entry)
+                    : Optional.empty();
+        }
+
+        private List<Entry> merged(String key, Predicate<Long> tags) {
+            return byTag.entrySet().stream()
+                    .filter(answer -> tags.test(answer.getKey()))
+                    .flatMap(answer -> answer.getValue().stream())
                     .filter(entry -> entry.key().equals(key))
                     .reduce((a, b) -> new Entry(a.map(), key, Kinds.merge(a.cell(), b.cell())))
                     .stream()
-                    .toList());
+                    .toList();
         }
     }
 }

@@ -119,6 +119,15 @@ class EntryReadsTest {
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.gone()));
     }
 
+    /** It may have been away for so long that the others have forgotten its removal; else they have it in a moment. */
+    @Test
+    void shouldNotKnowWhatOnlyAReplicaHasThatIsNotLive() throws Exception {
+        Node back = new Node(ReplicaState.RETURNING, true, Optional.of(LAST));
+        assertEquals(Optional.empty(), read(Node.live(new Entry("m", "another", OLD.cell())), back));
+        assertEquals(Optional.empty(), read(Node.live(OLD), back));
+        assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), back, Node.live(LAST)));
+    }
+
     /** All were stopped, say, and the others are not back yet. */
     @Test
     void shouldNotKnowWhileOthersMayHaveMore() throws Exception {
