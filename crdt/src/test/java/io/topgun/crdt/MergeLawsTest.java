@@ -135,6 +135,7 @@ class MergeLawsTest {
         Set<String> broken = new HashSet<>();
         Cells.triples().generator(1_000).stream(new Random(42))
                 .limit(3_000)
+                .takeWhile(states -> !broken.containsAll(Arrays.asList(laws)))
                 .forEach(states -> broken.addAll(MergeLaws.broken(merge, states.value())));
         assertTrue(broken.containsAll(Arrays.asList(laws)), mutant + ": broke only " + broken);
     }

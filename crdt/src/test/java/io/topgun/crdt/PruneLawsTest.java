@@ -126,6 +126,7 @@ class PruneLawsTest {
         Random random = new Random(7);
         Cells.triples().generator(1_000).stream(new Random(42))
                 .limit(5_000)
+                .takeWhile(states -> !broken.contains(law))
                 .forEach(
                         states -> broken.addAll(broken(prune, states.value(), random.nextLong(5), random.nextLong(4))));
         assertTrue(broken.contains(law), mutant + ": broke only " + broken);

@@ -75,6 +75,7 @@ class BackupIT {
 
     /** As from the snapshot of a volume, of which nobody tells the node: it gives other changes the numbers that a client has seen. */
     @Test
+    @Tag("slow")
     void shouldBringAClientUpToDateThatHasSeenMoreThanADiskThatWasPutBack() throws Exception {
         Path data = dir.resolve("data");
         Path snapshot = Files.createDirectory(dir.resolve("snapshot"));

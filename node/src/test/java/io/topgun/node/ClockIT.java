@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,7 @@ class ClockIT {
 
     /** Else its clients would write an hour ahead, and the other nodes would find themselves behind the newest write. */
     @Test
+    @Tag("slow")
     void shouldTakeTheTimeOfTheClusterThatItJoins() throws Exception {
         Map<String, String> environment = fakedTime();
         setClock(3600);

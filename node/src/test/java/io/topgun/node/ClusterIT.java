@@ -59,6 +59,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaveThreeReplicasOfEverythingAgainWhenAKilledNodeIsBack() throws Exception {
         killAndBringBack("");
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.topgun.client.LiveMap;
+import io.topgun.client.TopGunClient;
 import io.topgun.crdt.HybridClock;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.ValueCell;
@@ -165,7 +167,8 @@ class GatewayIT {
                 awaitTwoReplicas(node);
             }
             try (Watcher watcher = new Watcher(second);
-                    Writer writer = new Writer(second)) {
+                    Writer writer = new Writer(second);
+                    TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + third.port())) {
                 Set<String> keys = writer.write(OPS);
                 awaitSeen(watcher, keys);
                 await().atMost(PATIENCE).until(() -> watcher.synced);
@@ -179,6 +182,8 @@ class GatewayIT {
                     awaitSeen(late, keys);
                 }
                 awaitEven(second);
+                LiveMap<Integer> numbers = client.getMap("numbers", Integer.class);
+                assertEquals(Level.REPLICATED, numbers.set("early", 1).join());
                 third.kill();
                 for (int i = 0; i < 10; i++) {
                     keys.addAll(writer.write(OPS));
@@ -187,6 +192,9 @@ class GatewayIT {
                 awaitTwoReplicas(second);
                 Set<String> later = writer.write(OPS);
                 awaitSeen(watcher, later);
+                // That client was told of the others, and goes on at one of them.
+                assertEquals(Level.REPLICATED, numbers.set("late", 2).join());
+                assertEquals(Optional.of(1), numbers.fetch("early").join());
             }
         }
     }

@@ -161,6 +161,7 @@ class ImportIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldFinishWhenTheNodeIsKilledMeanwhile() throws Exception {
         Process run = startImport(manyRows(), "restarted", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !run.isAlive());
@@ -201,6 +202,7 @@ class ImportIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotGoOnWhereTheFirstRowsAreLost() throws Exception {
         Process run = startImport(manyRows(), "lost", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !run.isAlive());

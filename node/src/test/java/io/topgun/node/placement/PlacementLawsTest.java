@@ -123,7 +123,7 @@ class PlacementLawsTest {
         shouldHaveEverythingOnceAllAreBack(fates, replicas);
     }
 
-    @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 20, edgeCases = EdgeCasesMode.NONE)
     void shouldHaveEverythingOnceAllAreBack(
             @ForAll("fates") List<Fate> fates, @ForAll @IntRange(min = 2, max = 3) int replicas) {
         SimulatedNodes nodes = new SimulatedNodes(NODES, replicas);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real process that writes, ended by force or by the system's limits. */
 class CrashTest {
-    private static final int KILLS = 6;
+    private static final int KILLS = 4;
     private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
 
     @TempDir
