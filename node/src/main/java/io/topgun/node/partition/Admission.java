@@ -150,7 +150,7 @@ final class Admission {
     }
 
     /** A folded part takes the place of the shares that it covers, though it may lack one of them: so these are folded too, and the greater sum stays. */
-    private static Cell withOwnShares(Cell arriving, @Nullable Cell state) {
+    static Cell withOwnShares(Cell arriving, @Nullable Cell state) {
         if (state instanceof CounterCell own
                 && arriving instanceof CounterCell theirs
                 && theirs.folded().isPresent()) {

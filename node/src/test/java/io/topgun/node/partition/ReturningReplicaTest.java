@@ -10,6 +10,7 @@ import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
+import io.topgun.crdt.Shares;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.BlockCodec;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a replica that comes back, or begins anew, brings its siblings, and when it is live. */
@@ -102,6 +104,28 @@ class ReturningReplicaTest {
                 .effects()
                 .forEach(it -> state.apply(merged(it.cell())));
         assertEquals(7, ((CounterCell) SimulatedReplicas.content(state).getOrDefault("m/k", folded)).value());
+    }
+
+    /** So it is when it gives up other entries, having been away for long. */
+    @Test
+    void shouldKeepSuchAnAdditionBesideWhatItGivesUp() {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine there = replicas.machines.getFirst();
+        SimulatedReplicas.Machine away = replicas.machines.getLast();
+        replicas.machines.forEach(SimulatedReplicas.Machine::start);
+        there.write("k", CounterCell.share(Stamp.of(40, 0, "w"), 5, 0));
+        there.write("gone", value(40, 1));
+        replicas.settle();
+        away.write("k", CounterCell.share(Stamp.of(30, 0, "offline"), 2, 0));
+        away.stop();
+        there.write("gone", removed(50));
+        there.advanceFrontier(100 + CounterCell.SHARE_MS);
+        away.start();
+        replicas.settle();
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            Cell sum = CounterCell.of(Optional.of(new CounterCell.Folded(40, 7, 0)), Shares.none());
+            assertEquals(Map.of("m/k", sum), SimulatedReplicas.content(machine.state));
+        }
     }
 
     private static Event merged(Cell cell) {
@@ -211,9 +235,9 @@ class ReturningReplicaTest {
 
     /** Nor though it is forgotten between two shipments to the one that was away, or is new. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldNotBringBackWhatALateRemovalTookWhileItCatchesUp(boolean isNew) {
-        SimulatedReplicas replicas = new SimulatedReplicas(2);
+    @CsvSource({"true, 2", "false, 2", "true, 3", "false, 3"})
+    void shouldNotBringBackWhatALateRemovalTookWhileItCatchesUp(boolean isNew, int count) {
+        SimulatedReplicas replicas = new SimulatedReplicas(count);
         SimulatedReplicas.Machine there = replicas.machines.getFirst();
         SimulatedReplicas.Machine away = replicas.machines.getLast();
         replicas.machines.forEach(SimulatedReplicas.Machine::start);
@@ -230,6 +254,7 @@ class ReturningReplicaTest {
         for (int i = 0; i < 20; i++) {
             there.write("k" + i, value(650, 1));
         }
+        replicas.settle();
         away.start();
         while (away.state
                 .logs()
