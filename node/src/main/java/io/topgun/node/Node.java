@@ -184,7 +184,12 @@ final class Node {
                 () -> new ClusterStatus(directory.view(), settings.cluster().replicas(), vacancies.awaited()),
                 () -> CompletableFuture.supplyAsync(backups::make, blocking()),
                 locks,
-                new EntryReads(directory, peers, new Answers(system, "entries"), READ_WITHIN),
+                new EntryReads(
+                        directory,
+                        peers,
+                        new Answers(system, "entries"),
+                        READ_WITHIN,
+                        () -> replicaSettings.frontierMs(clock.nowMs())),
                 registry);
         settings.pageDir()
                 .filter(dir -> !Files.isRegularFile(dir.resolve("index.html")))

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -183,7 +184,7 @@ class GatewayIT {
                 }
                 awaitEven(second);
                 LiveMap<Integer> numbers = client.getMap("numbers", Integer.class);
-                assertEquals(Level.REPLICATED, numbers.set("early", 1).join());
+                assertEquals(Level.REPLICATED, numbers.set("early", 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
                 third.kill();
                 for (int i = 0; i < 10; i++) {
                     keys.addAll(writer.write(OPS));
@@ -193,8 +194,8 @@ class GatewayIT {
                 Set<String> later = writer.write(OPS);
                 awaitSeen(watcher, later);
                 // That client was told of the others, and goes on at one of them.
-                assertEquals(Level.REPLICATED, numbers.set("late", 2).join());
-                assertEquals(Optional.of(1), numbers.fetch("early").join());
+                assertEquals(Level.REPLICATED, numbers.set("late", 2).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                assertEquals(Optional.of(1), numbers.fetch("early").get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.topgun.node.gateway;
 
+import io.topgun.crdt.Cell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
@@ -10,6 +11,7 @@ import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.ReadReply;
+import io.topgun.node.partition.Staleness;
 import io.topgun.protocol.Entry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
 
@@ -39,13 +42,20 @@ public final class EntryReads {
     private final Peers peers;
     private final Answers answers;
     private final Duration patience;
+    private final LongSupplier frontierMs;
 
-    /** @param patience how long a replica may take to answer */
-    public EntryReads(Directory directory, Peers peers, Answers answers, Duration patience) {
+    /**
+     * Reads.
+     *
+     * @param patience how long a replica may take to answer
+     * @param frontierMs up to which a replica may have forgotten what was removed
+     */
+    public EntryReads(Directory directory, Peers peers, Answers answers, Duration patience, LongSupplier frontierMs) {
         this.directory = directory;
         this.peers = peers;
         this.answers = answers;
         this.patience = patience;
+        this.frontierMs = frontierMs;
     }
 
     /** The entry as its replicas have it together, which is none or one; empty if that cannot be told now. */
@@ -78,7 +88,7 @@ public final class EntryReads {
                 .completeOnTimeout(Done.getInstance(), patience.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(done -> {
                     answers.close(address);
-                    return heard.entry(key, ofLive);
+                    return heard.entry(key, ofLive, new Staleness(frontierMs.getAsLong()));
                 });
     }
 
@@ -101,22 +111,23 @@ public final class EntryReads {
             }
         }
 
-        /** What no live one has may have been removed and forgotten; else they have it in a moment. */
-        synchronized Optional<List<Entry>> entry(String key, Set<Long> ofLive) {
-            List<Entry> entry = merged(key, ofLive::contains);
-            return byTag.size() == asked && entry.equals(merged(key, tag -> true))
-                    ? Optional.of(entry)
-                    : Optional.empty();
+        /** What is old and only a replica has that is not live may have been removed, and forgotten by the others: that shows once it has caught up. */
+        synchronized Optional<List<Entry>> entry(String key, Set<Long> ofLive, Staleness staleness) {
+            Optional<Entry> all = merged(key, tag -> true);
+            Cell live = merged(key, ofLive::contains).map(Entry::cell).orElse(null);
+            boolean isInDoubt = all.filter(it -> !it.cell().equals(live) && staleness.bringsBack(it.cell(), live))
+                    .isPresent();
+            return byTag.size() < asked || isInDoubt
+                    ? Optional.empty()
+                    : Optional.of(all.stream().toList());
         }
 
-        private List<Entry> merged(String key, Predicate<Long> tags) {
+        private Optional<Entry> merged(String key, Predicate<Long> tags) {
             return byTag.entrySet().stream()
                     .filter(answer -> tags.test(answer.getKey()))
                     .flatMap(answer -> answer.getValue().stream())
                     .filter(entry -> entry.key().equals(key))
-                    .reduce((a, b) -> new Entry(a.map(), key, Kinds.merge(a.cell(), b.cell())))
-                    .stream()
-                    .toList();
+                    .reduce((a, b) -> new Entry(a.map(), key, Kinds.merge(a.cell(), b.cell())));
         }
     }
 }

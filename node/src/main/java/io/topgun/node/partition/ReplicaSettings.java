@@ -63,7 +63,7 @@ public record ReplicaSettings(
     }
 
     /** The frontier at a time: in steps of a tenth of the retention, so that all replicas of a partition choose the same ones. */
-    long frontierMs(long nowMs) {
+    public long frontierMs(long nowMs) {
         long stepMs = Math.max(1, tombstoneRetention.toMillis() / 10);
         return Math.floorDiv(nowMs - tombstoneRetention.toMillis(), stepMs) * stepMs;
     }

@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.CellKind;
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.OrCell;
@@ -18,11 +19,18 @@ import org.jspecify.annotations.Nullable;
  * Whether an operation can no longer be ordered, because what was pruned may have been newer than it. What is still there orders some
  * old operations all the same: it outlived the frontier, so it is newer than whatever was pruned beside it.
  */
-final class Staleness {
+public final class Staleness {
     private final long frontierMs;
 
-    Staleness(long frontierMs) {
+    public Staleness(long frontierMs) {
         this.frontierMs = frontierMs;
+    }
+
+    /** Whether a cell, whenever it was pruned last, would bring back what another one may have forgotten; null if there is no other. */
+    public boolean bringsBack(Cell cell, @Nullable Cell other) {
+        Cell same = other != null && other.kind() == cell.kind() ? other : null;
+        return cell.kind() != CellKind.COUNTER // pruning forgets nothing of it
+                && cell.pruned(frontierMs).filter(rest -> isStale(rest, same)).isPresent();
     }
 
     /** Whether the delta is stale for this state of its kind, which is pruned at the frontier; null if there is none. */

@@ -45,6 +45,10 @@ class EntryReadsTest {
             return new Node(ReplicaState.LIVE, true, Optional.of(has));
         }
 
+        static Node returning(Entry has) {
+            return new Node(ReplicaState.RETURNING, true, Optional.of(has));
+        }
+
         static Node silent(ReplicaState state) {
             return new Node(state, true, Optional.empty());
         }
@@ -99,7 +103,8 @@ class EntryReadsTest {
                         directory,
                         peers,
                         new Answers(KIT.system(), "a" + answers++, READ_BEFORE),
-                        Duration.ofMillis(100))
+                        Duration.ofMillis(100),
+                        () -> 1)
                 .read("m", "k")
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
@@ -119,13 +124,15 @@ class EntryReadsTest {
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.gone()));
     }
 
-    /** It may have been away for so long that the others have forgotten its removal; else they have it in a moment. */
+    /** It may have been away for so long that the others have forgotten its removal. */
     @Test
-    void shouldNotKnowWhatOnlyAReplicaHasThatIsNotLive() throws Exception {
-        Node back = new Node(ReplicaState.RETURNING, true, Optional.of(LAST));
-        assertEquals(Optional.empty(), read(Node.live(new Entry("m", "another", OLD.cell())), back));
-        assertEquals(Optional.empty(), read(Node.live(OLD), back));
-        assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), back, Node.live(LAST)));
+    void shouldNotKnowWhatIsOldAndOnlyAReplicaHasThatIsNotLive() throws Exception {
+        Node without = Node.live(new Entry("m", "another", OLD.cell()));
+        assertEquals(Optional.empty(), read(without, Node.returning(OLD)));
+        assertEquals(Optional.of(List.of(OLD)), read(without, Node.returning(OLD), Node.live(OLD)));
+        assertEquals(Optional.of(List.of(LAST)), read(without, Node.returning(LAST)));
+        Entry removed = new Entry("m", "k", ValueCell.remove(Stamp.of(1, 0, "w")));
+        assertEquals(Optional.of(List.of(removed)), read(without, Node.returning(removed)));
     }
 
     /** All were stopped, say, and the others are not back yet. */
