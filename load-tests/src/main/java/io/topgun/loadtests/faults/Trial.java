@@ -23,6 +23,7 @@ final class Trial implements AutoCloseable {
     private final Clients clients;
     private final Making faults;
     private final Checker checker;
+    private final Selectors selectors = new Selectors();
     private final boolean isForgetting;
     private long healedNanos;
 
@@ -79,6 +80,9 @@ final class Trial implements AutoCloseable {
         // A client of the trial before may have asked while the first node was alone, which is the only voter then.
         boolean isAskedForLocks = grid.haveVoters(1);
         clients.open(grid.addresses());
+        if (!grid.isOne()) { // else each kill would have them wait for as long as they back off
+            selectors.open(grid.addresses());
+        }
         if (isAskedForLocks) {
             grid.awaitVoters();
         }
@@ -123,6 +127,7 @@ final class Trial implements AutoCloseable {
             found.addAll(tooManyEnded(step, downings));
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - healedNanos);
+        checkSelections(found);
         history().goOn();
         clients.open(grid.addresses());
         clients.awaitAcknowledgements(1);
@@ -184,7 +189,16 @@ final class Trial implements AutoCloseable {
     List<String> finish() throws InterruptedException {
         clients.settle();
         healedNanos = System.nanoTime();
-        return check(Checker.Stores.SAME);
+        List<String> found = check(Checker.Stores.SAME);
+        checkSelections(found);
+        return found;
+    }
+
+    /** Only if all else is well: nodes that differ give nothing to compare with. */
+    private void checkSelections(List<String> found) throws InterruptedException {
+        if (found.isEmpty()) {
+            found.addAll(selectors.check(grid.nodes().getFirst(), HEALED_WITHIN));
+        }
     }
 
     /** Looks at all nodes while nobody writes, as soon as they and all clients have the same. */
@@ -235,7 +249,8 @@ final class Trial implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (clients) {
+        try (clients;
+                selectors) {
             grid.close();
         }
     }

@@ -23,9 +23,13 @@ final class Workload {
     static final String TAGS = "tags";
     static final String COUNTERS = "counters";
     static final List<String> MAPS = List.of(VALUES, FIELDS, TAGS, COUNTERS);
+    /** Those whose entries can be selected. */
+    static final List<String> OBJECTS = List.of(VALUES, FIELDS);
+    /** The field that is true or false, so that entries enter a selection and leave it all the time. */
+    static final String FLAG = "a";
 
     private static final int KEYS = 300;
-    private static final String[] NAMES = {"a", "b", "c", "dd", "eee"};
+    private static final String[] NAMES = {FLAG, "b", "c", "dd", "eee"};
     private static final int TAGS_REMEMBERED = 20;
     private static final byte[] UNDEFINED = new CborWriter().undefined().toByteArray();
 
@@ -46,16 +50,23 @@ final class Workload {
         List<Op> ops = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             String map = MAPS.get(random.nextInt(MAPS.size()));
-            String key = "key/" + random.nextInt(KEYS);
+            String key = key(map);
             ops.add(new Op(nextId++, map, key, delta(map, key)));
         }
         return ops;
     }
 
+    /** Some are written for a second and never again: what a client has missed of them no later write mends. */
+    private String key(String map) {
+        return OBJECTS.contains(map) && chance(10)
+                ? "brief/" + Stamp.msOf(clock.last()) / 1_000
+                : "key/" + random.nextInt(KEYS);
+    }
+
     private Cell delta(String map, String key) {
         Stamp stamp = clock.next();
         return switch (map) {
-            case VALUES -> chance(10) ? ValueCell.remove(stamp) : ValueCell.set(stamp, value(stamp), Life.FOREVER);
+            case VALUES -> chance(10) ? ValueCell.remove(stamp) : ValueCell.set(stamp, object(stamp), Life.FOREVER);
             case FIELDS -> fields(stamp);
             case TAGS -> tags(stamp, key);
             default -> counter(stamp, key);
@@ -72,7 +83,7 @@ final class Workload {
         for (String name : NAMES) {
             if (chance(50) || (names.isEmpty() && name.equals(NAMES[NAMES.length - 1]))) {
                 names.add(name);
-                byte[] value = !whole && chance(20) ? UNDEFINED : value(stamp);
+                byte[] value = !whole && chance(20) ? UNDEFINED : field(name, stamp);
                 values.raw(value, 0, value.length);
             }
         }
@@ -105,6 +116,17 @@ final class Workload {
                 own == null ? CounterCell.share(stamp, plus, amount - plus) : own.add(stamp, plus, amount - plus);
         shares.put(key, own == null ? delta : own.merge(delta));
         return delta;
+    }
+
+    private byte[] field(String name, Stamp stamp) {
+        return name.equals(FLAG) ? new CborWriter().bool(chance(50)).toByteArray() : value(stamp);
+    }
+
+    /** An object that is one value. */
+    private byte[] object(Stamp stamp) {
+        byte[] text = value(stamp);
+        CborWriter out = new CborWriter().map(2).text(FLAG).bool(chance(50));
+        return out.text("b").raw(text, 0, text.length).toByteArray();
     }
 
     /** A value that no other write has, in canonical CBOR. */
