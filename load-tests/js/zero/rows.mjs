@@ -2,6 +2,8 @@
 import {
   createBuilder,
   createSchema,
+  defineMutator,
+  defineMutators,
   defineQueries,
   defineQuery,
   number,
@@ -15,3 +17,10 @@ const rows = table('rows')
 
 export const schema = createSchema({ tables: [rows] });
 export const queries = defineQueries({ all: defineQuery(() => createBuilder(schema).rows) });
+export const mutators = defineMutators({
+  put: defineMutator(async ({ tx, args }) => {
+    for (const [id, text] of args) await tx.mutate.rows.upsert({ id, name: '', count: 0, text });
+  }),
+});
+
+export const DATABASE = 'postgres://postgres@127.0.0.1:5432/postgres';

@@ -8,14 +8,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { mustGetQuery } from '@rocicorp/zero';
-import { handleQueryRequest } from '@rocicorp/zero/server';
+import { mustGetMutator, mustGetQuery } from '@rocicorp/zero';
+import { handleMutateRequest, handleQueryRequest } from '@rocicorp/zero/server';
+import { zeroPostgresJS } from '@rocicorp/zero/server/adapters/postgresjs';
 import postgres from 'postgres';
 import { rows } from '../clients/rows.mjs';
-import { queries, schema } from './rows.mjs';
+import { DATABASE, mutators, queries, schema } from './rows.mjs';
 
 const ROWS_AT_ONCE = 10_000;
-const DATABASE = 'postgres://postgres@127.0.0.1:5432/postgres';
 const [count, ready] = process.argv.slice(2);
 
 const directory = mkdtempSync(join(tmpdir(), 'topgun-zero-'));
@@ -28,8 +28,8 @@ for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exi
 
 await startPostgres();
 await fill(Number(count));
-await answerQueries(4850);
-await startZero(4848, 'http://127.0.0.1:4850/');
+await answer(4850);
+await startZero(4848, 'http://127.0.0.1:4850');
 writeFileSync(ready, '');
 
 function start(command, args, env = {}) {
@@ -69,28 +69,30 @@ async function fill(count) {
   await sql.end();
 }
 
-/** What a client asks for by name, as the query that it is. */
-async function answerQueries(port) {
-  const server = createServer(async (request, response) => {
-    const url = `http://127.0.0.1:${port}${request.url}`;
-    const body = await new Response(request).text();
-    const result = await handleQueryRequest({
-      handler: (name, args) => mustGetQuery(queries, name).fn({ args }),
-      schema,
-      userID: null,
-      request: new Request(url, { method: 'POST', body }),
-    });
+/** The backend that an application of Zero has: it knows queries and mutators by their names. */
+async function answer(port) {
+  const dbProvider = zeroPostgresJS(schema, postgres(DATABASE));
+  const query = (name, args) => mustGetQuery(queries, name).fn({ args });
+  const mutate = (transact) =>
+    transact((tx, name, args) => mustGetMutator(mutators, name).fn({ tx, args }));
+  const server = createServer(async (incoming, response) => {
+    const url = `http://127.0.0.1:${port}${incoming.url}`;
+    const request = new Request(url, { method: 'POST', body: await new Response(incoming).text() });
+    const result = await (incoming.url.startsWith('/mutate')
+      ? handleMutateRequest({ handler: mutate, dbProvider, userID: null, request, logLevel: 'error' })
+      : handleQueryRequest({ handler: query, schema, userID: null, request }));
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify(result));
   });
   await once(server.listen(port, '127.0.0.1'), 'listening');
 }
 
-async function startZero(port, queryUrl) {
+async function startZero(port, backend) {
   const cli = fileURLToPath(import.meta.resolve('@rocicorp/zero')).replace(/zero\.js$/, 'cli.js');
   start(process.execPath, [cli], {
     ZERO_UPSTREAM_DB: DATABASE,
-    ZERO_QUERY_URL: queryUrl,
+    ZERO_QUERY_URL: `${backend}/query`,
+    ZERO_MUTATE_URL: `${backend}/mutate`,
     ZERO_REPLICA_FILE: join(directory, 'replica'),
     ZERO_PORT: `${port}`,
     ZERO_ADMIN_PASSWORD: 'bench',

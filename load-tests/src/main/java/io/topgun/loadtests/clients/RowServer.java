@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A server that clients get rows from. */
-interface RowServer extends AutoCloseable {
+public interface RowServer extends AutoCloseable {
     String url();
 
     /** The command that runs a client's script where it reaches the server. */

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Zero with its PostgreSQL: it listens at all addresses, so it and its clients are in a network namespace of their own. */
-record ZeroServer(Daemon daemon, Path program) implements RowServer {
+public record ZeroServer(Daemon daemon, Path program) implements RowServer {
     private static final String[] PROGRAMS = {"nodejs=24.16.0", "postgresql=17.10"};
     private static final Duration START_MAX = Duration.ofMinutes(3);
 
-    static RowServer start(Path directory, int rows) throws IOException, InterruptedException, MissingPeer {
+    /** Starts it with so many rows. */
+    public static RowServer start(Path directory, int rows) throws IOException, InterruptedException, MissingPeer {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw new MissingPeer("it takes root, for a network namespace");
         }

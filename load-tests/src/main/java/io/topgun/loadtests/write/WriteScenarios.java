@@ -41,15 +41,25 @@ public final class WriteScenarios {
 
     /** {@code write}: durable. */
     public static Scenario<?> write() {
-        WriteLoad quarter = WriteLoad.quarter(10);
         return new Scenario<>(
                 "write",
                 "durable writes, synced before the acknowledgement but for " + OLD + "; " + LOAD,
-                List.of(WriteLoad.closed(1), WriteLoad.closed(10), WriteLoad.closed(32), quarter),
+                List.of(
+                        WriteLoad.closed(1),
+                        WriteLoad.closed(10),
+                        WriteLoad.closed(32),
+                        WriteLoad.quarter(1),
+                        WriteLoad.quarter(10),
+                        WriteLoad.quarter(32)),
                 List.of(
                         ours("level PERSISTED, a WebSocket for each writer", Level.PERSISTED, WriteLoad.CONNECTIONS),
                         redis("appendonly, appendfsync always, pipelines of the same size; memory with a log", true),
                         old("redb; acknowledged before it is on disk", true),
+                        new Entrant<>(
+                                "zero",
+                                "Zero 1.9.0 with its backend and PostgreSQL, which syncs; a frame is one mutation; its clients"
+                                        + " are in a process of their own, whose time is in no column",
+                                directory -> new StoreContender(new ZeroStore(directory))),
                         new Entrant<>(
                                 "replicas",
                                 "ours without sockets and codec; the making of the batches is in its CPU time",
@@ -68,7 +78,8 @@ public final class WriteScenarios {
                         Goal.atLeast(2, Metric.RATE, REDIS, WriteLoad.closed(32)),
                         Goal.atMost(13, Metric.CPU, WriteLoad.closed(10)),
                         Goal.atMost(6, Metric.CPU, WriteLoad.closed(32)),
-                        Goal.atMost(3, Metric.P50, SYNC, quarter)));
+                        Goal.atMost(3, Metric.P50, SYNC, WriteLoad.quarter(10)),
+                        Goal.atMost(3, Metric.P50, SYNC, WriteLoad.quarter(32))));
     }
 
     /** {@code write-memory}: acknowledged from memory. */
