@@ -350,6 +350,8 @@ class HttpServerIT {
             // The last place is for probes, and a client is to try another node.
             assertThrows(IOException.class, () -> RawPeer.greeted(node.port(), "one"));
             assertTrue(live(open.getLast()).startsWith("HTTP/1.1 200"));
+            assertLastPlaceIsNotKept("PUT /locks/a?owner=o&waitMs=20000", 503);
+            assertLastPlaceIsNotKept("GET /metrics", 200);
         } finally {
             for (Socket socket : open) {
                 socket.close();
@@ -357,6 +359,14 @@ class HttpServerIT {
         }
         await().ignoreExceptions()
                 .untilAsserted(() -> RawPeer.greeted(node.port(), "two").close());
+    }
+
+    private static void assertLastPlaceIsNotKept(String request, int status) throws IOException {
+        try (Socket last = connect()) {
+            send(last, request + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 0\r\n\r\n");
+            String head = head(last.getInputStream());
+            assertTrue(head.startsWith("HTTP/1.1 " + status) && head.contains("connection: close"), head);
+        }
     }
 
     private static String live(Socket socket) throws IOException {

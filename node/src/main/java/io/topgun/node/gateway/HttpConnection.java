@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -50,6 +51,10 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> implements OpenConnections.Connection {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final String SYNC = "/sync";
+    private static final String PROBES = "/health/";
+    /** A request that waits for a lock. */
+    private static final Pattern WAITS = Pattern.compile("[?&]waitMs=0*[1-9]");
+
     private static final Refusal FULL = new Refusal(
             HttpResponseStatus.SERVICE_UNAVAILABLE,
             "This node has as many clients as topgun.http.connections-max and ulimit -n let it have.\n");
@@ -160,8 +165,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             refuse(from, refusal.get(), false);
         } else if (request.uri().equals(SYNC) || request.uri().startsWith(SYNC + "?")) {
             sync(from, request, isKeptAlive);
-        } else {
+        } else if (!shared.limit().isNearlyReached() || request.uri().startsWith(PROBES)) {
             answer(from, request, isKeptAlive);
+        } else if (WAITS.matcher(request.uri()).find()) {
+            refuse(from, FULL, false);
+        } else {
+            answer(from, request, false); // a lease is renewed, but no place is kept
         }
     }
 
