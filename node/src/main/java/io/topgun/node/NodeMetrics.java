@@ -173,6 +173,11 @@ final class NodeMetrics {
                 replication,
                 ReplicationMetrics::repairedCells);
         count(
+                "topgun.replication.repaired.bytes",
+                "Size of these cells",
+                replication,
+                ReplicationMetrics::repairedBytes);
+        count(
                 "topgun.replication.stale.cells",
                 "Cells of siblings that were older than the frontier, and refused",
                 replication,

@@ -103,8 +103,9 @@ final class Comparison {
             effects = arrival.changes();
         }
         for (List<Entry> change : effects) {
-            metrics.repaired(change.size());
-            events.add(new Event.Repaired(changes.dropped(), change, BlockCodec.toBytes(change)));
+            byte[] block = BlockCodec.toBytes(change);
+            metrics.repaired(change.size(), block.length);
+            events.add(new Event.Repaired(changes.dropped(), change, block));
         }
         return events;
     }

@@ -7,6 +7,7 @@ public final class ReplicationMetrics {
     private final LongAdder shippedBytes = new LongAdder();
     private final LongAdder comparisons = new LongAdder();
     private final LongAdder repairedCells = new LongAdder();
+    private final LongAdder repairedBytes = new LongAdder();
     private final LongAdder staleCells = new LongAdder();
     private final LongAdder kindClashes = new LongAdder();
     private final LongAdder replicated = new LongAdder();
@@ -21,7 +22,8 @@ public final class ReplicationMetrics {
         comparisons.increment();
     }
 
-    void repaired(long cells) {
+    void repaired(long cells, long bytes) {
+        repairedBytes.add(bytes);
         repairedCells.add(cells);
     }
 
@@ -56,6 +58,11 @@ public final class ReplicationMetrics {
     /** Cells that such a comparison brought. */
     public long repairedCells() {
         return repairedCells.sum();
+    }
+
+    /** The bytes of these. */
+    public long repairedBytes() {
+        return repairedBytes.sum();
     }
 
     /** Cells of siblings that were refused as older than the frontier. */
