@@ -28,7 +28,9 @@ WORKDIR /var/lib/topgun
 VOLUME /var/lib/topgun
 EXPOSE 8080
 # RocksDB keeps its caches outside the heap, hence not the whole of the container's memory for Java.
+# G1 by name: with one processor or less than 2 GB Java would take a collector that stops the node for all of a collection.
 ENTRYPOINT ["java", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
     "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseTransparentHugePages", \
+    "-XX:+UseG1GC", "-XX:+UseCompactObjectHeaders", \
     "-cp", "/opt/topgun/lib/*", "io.topgun.node.Main"]
 CMD ["start", "--config", "/etc/topgun/topgun.conf"]
