@@ -175,7 +175,7 @@ public final class Main {
             System.exit(2);
             return;
         }
-        if (request.command().equals("faults") && request.number("--nodes", 1) > 1) {
+        if (request.command().equals("faults") && nodes(request) > 1) {
             OptionalInt code = Namespace.run(Main.class, List.of(args), System.out);
             code.ifPresent(System::exit);
         }
@@ -232,14 +232,18 @@ public final class Main {
         bench.run(chosen, data, System.err, System.out);
     }
 
+    private static int nodes(Request request) {
+        return request.number("--nodes", Status.REPLICAS);
+    }
+
     private static Set<Fault> chosenFaults(Request request) {
         List<String> names = request.names("--faults");
-        return names.isEmpty() ? Fault.of(request.number("--nodes", 1)) : Fault.parse(String.join(",", names));
+        return names.isEmpty() ? Fault.of(nodes(request)) : Fault.parse(String.join(",", names));
     }
 
     private static boolean hasChurn(Request request) {
         String churn = request.flags().getOrDefault("--churn", "off");
-        if (!churn.equals("off") && !(churn.equals("on") && request.number("--nodes", 1) >= Status.REPLICAS)) {
+        if (!churn.equals("off") && !(churn.equals("on") && nodes(request) >= Status.REPLICAS)) {
             throw new IllegalArgumentException("--churn is off, or on with three nodes or more");
         }
         return churn.equals("on");
@@ -251,7 +255,7 @@ public final class Main {
         Optional<Duration> retention = Optional.ofNullable(request.flags().get("--retention"))
                 .map(seconds -> Duration.ofSeconds(Integer.parseInt(seconds)));
         FaultsRun.Setup setup = new FaultsRun.Setup(
-                request.number("--nodes", 1),
+                nodes(request),
                 new Load(request.number("--writers", 8), request.number("--rate", 0), retention),
                 seed,
                 chosenFaults(request),

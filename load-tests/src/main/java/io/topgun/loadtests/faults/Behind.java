@@ -27,6 +27,9 @@ final class Behind {
     private static final int CHANGES_PER_FRAME = 500;
     private static final List<String> MAPS = List.of("bulk");
     private static final Duration EQUAL_WITHIN = Duration.ofMinutes(1);
+    private static final Duration EQUAL_AIM = Duration.ofSeconds(10);
+    /** Of the bytes of the frames with the changes. */
+    private static final double TRAFFIC_AIM = 1.5;
 
     private final CellCodec codec = new CellCodec();
     private final HybridClock clock = new HybridClock(System::currentTimeMillis, "bulk");
@@ -84,9 +87,12 @@ final class Behind {
         }
     }
 
-    /** Bytes of the frames with the changes. */
-    long writtenBytes() {
-        return writtenBytes;
+    /** How a node has caught up, by the times from its start. Not judged, as that depends on the machine; but it says what is over the line. */
+    String inWords(Duration ready, Duration equal, long sentBytes) {
+        boolean isOver = equal.compareTo(EQUAL_AIM) > 0 || sentBytes > TRAFFIC_AIM * writtenBytes;
+        return "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes%s"
+                .formatted(
+                        writtenBytes, ready.toMillis(), equal.toMillis(), sentBytes, isOver ? ": OVER THE LINE" : "");
     }
 
     /** Waits until a node has exactly what was written; false if time runs out. */

@@ -270,9 +270,7 @@ final class Making {
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - startNanos);
         grid.awaitWhole();
-        figures.add(
-                "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes"
-                        .formatted(bulk.writtenBytes(), ready.toMillis(), equal.toMillis(), network.counted()));
+        figures.add(bulk.inWords(ready, equal, network.counted()));
         clients.holds().listen(); // nobody has asked meanwhile
     }
 }

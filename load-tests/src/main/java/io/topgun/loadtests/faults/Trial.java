@@ -34,7 +34,7 @@ final class Trial implements AutoCloseable {
      * @param silence longest time between two acknowledgements, the checks left out
      * @param persisted longest time that a client waited for that level
      * @param replicated longest time that a client waited for that level
-     * @param equal from the healing until every node and every client had the same
+     * @param equal from when the grid was whole again until every node and every client had the same
      * @param figures what else was measured
      */
     record Outcome(
