@@ -348,10 +348,10 @@ class HttpServerIT {
                 assertTrue(head(late.getInputStream()).startsWith("HTTP/1.1 200"));
             }
             // The last place is for probes, and a client is to try another node.
-            assertThrows(IOException.class, () -> RawPeer.greeted(node.port(), "one"));
-            assertTrue(live(open.getLast()).startsWith("HTTP/1.1 200"));
             assertLastPlaceIsNotKept("PUT /locks/a?owner=o&waitMs=20000", 503);
             assertLastPlaceIsNotKept("GET /metrics", 200);
+            assertThrows(IOException.class, () -> RawPeer.greeted(node.port(), "one"));
+            assertTrue(live(open.getLast()).startsWith("HTTP/1.1 200"));
         } finally {
             for (Socket socket : open) {
                 socket.close();

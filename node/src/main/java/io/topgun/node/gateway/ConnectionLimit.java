@@ -26,6 +26,11 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         return count > max - max / 100;
     }
 
+    /** Whether the second half of that is begun, too: in the first one clients that are connected may still wait for a lock. */
+    boolean isAllButReached() {
+        return count > max - Math.ceilDiv(max / 100, 2);
+    }
+
     @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
     private void add(ChannelHandlerContext port, int more) {
         count += more;

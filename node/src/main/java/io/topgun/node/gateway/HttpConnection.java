@@ -167,7 +167,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             sync(from, request, isKeptAlive);
         } else if (!shared.limit().isNearlyReached() || request.uri().startsWith(PROBES)) {
             answer(from, request, isKeptAlive);
-        } else if (WAITS.matcher(request.uri()).find()) {
+        } else if (shared.limit().isAllButReached()
+                && WAITS.matcher(request.uri()).find()) {
             refuse(from, FULL, false);
         } else {
             answer(from, request, false); // a lease is renewed, but no place is kept
