@@ -115,7 +115,7 @@ public final class EntryReads {
         synchronized Optional<List<Entry>> entry(String key, Set<Long> ofLive, Staleness staleness) {
             Optional<Entry> all = merged(key, tag -> true);
             Cell live = merged(key, ofLive::contains).map(Entry::cell).orElse(null);
-            boolean isInDoubt = all.filter(it -> !it.cell().equals(live) && staleness.bringsBack(it.cell(), live))
+            boolean isInDoubt = all.filter(it -> !it.cell().equals(live) && staleness.isInDoubt(it.cell(), live))
                     .isPresent();
             return byTag.size() < asked || isInDoubt
                     ? Optional.empty()

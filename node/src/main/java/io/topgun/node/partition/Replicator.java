@@ -103,7 +103,7 @@ final class Replicator {
     }
 
     private List<Event> note(PartitionState state) {
-        return ports.fault().isEmpty() ? notes.at(ports.clock().nowMs(), state) : List.of();
+        return ports.storeFault().get().isEmpty() ? notes.at(ports.clock().nowMs(), state) : List.of();
     }
 
     boolean isLive() {

@@ -26,11 +26,13 @@ public final class Staleness {
         this.frontierMs = frontierMs;
     }
 
-    /** Whether a cell, whenever it was pruned last, would bring back what another one may have forgotten; null if there is no other. */
-    public boolean bringsBack(Cell cell, @Nullable Cell other) {
-        Cell same = other != null && other.kind() == cell.kind() ? other : null;
+    /** Whether a cell, whenever it was pruned last, may have something that another one has forgotten, or has replaced; null if there is no other. */
+    public boolean isInDoubt(Cell cell, @Nullable Cell other) {
+        if (other != null && other.kind() != cell.kind()) {
+            return true;
+        }
         return cell.kind() != CellKind.COUNTER // pruning forgets nothing of it
-                && cell.pruned(frontierMs).filter(rest -> isStale(rest, same)).isPresent();
+                && cell.pruned(frontierMs).filter(rest -> isStale(rest, other)).isPresent();
     }
 
     /** Whether the delta is stale for this state of its kind, which is pruned at the frontier; null if there is none. */

@@ -2,6 +2,8 @@ package io.topgun.node.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
@@ -133,6 +135,8 @@ class EntryReadsTest {
         assertEquals(Optional.of(List.of(LAST)), read(without, Node.returning(LAST)));
         Entry removed = new Entry("m", "k", ValueCell.remove(Stamp.of(1, 0, "w")));
         assertEquals(Optional.of(List.of(removed)), read(without, Node.returning(removed)));
+        Cell since = FieldsCell.set(Stamp.of(2, 0, "w"), Life.FOREVER, new String[] {"f"}, new byte[] {1});
+        assertEquals(Optional.empty(), read(Node.live(new Entry("m", "k", since)), Node.returning(removed)));
     }
 
     /** All were stopped, say, and the others are not back yet. */
