@@ -4,8 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { mustGetMutator, mustGetQuery } from '@rocicorp/zero';
@@ -16,9 +15,10 @@ import { rows } from '../clients/rows.mjs';
 import { DATABASE, mutators, queries, schema } from './rows.mjs';
 
 const ROWS_AT_ONCE = 10_000;
+const WRITERS = 64;
 const [count, ready] = process.argv.slice(2);
 
-const directory = mkdtempSync(join(tmpdir(), 'topgun-zero-'));
+const directory = mkdtempSync(resolve('zero-')); // on the disk that all others have
 const children = [];
 process.on('exit', () => {
   for (const child of children) process.kill(-child.pid, 'SIGKILL'); // with its children
@@ -54,7 +54,7 @@ async function startPostgres() {
   if (spawnSync('unshare', init, { stdio: 'inherit' }).status !== 0) throw new Error('initdb');
   const settings = ['wal_level=logical', 'listen_addresses=127.0.0.1', 'max_connections=200'];
   const flags = settings.flatMap((setting) => ['-c', setting]);
-  start('unshare', [...program('postgres'), '-D', data, '-k', directory, ...flags]);
+  start('unshare', [...program('postgres'), '-D', data, '-k', '', ...flags]);
 }
 
 async function fill(count) {
@@ -71,16 +71,17 @@ async function fill(count) {
 
 /** The backend that an application of Zero has: it knows queries and mutators by their names. */
 async function answer(port) {
-  const dbProvider = zeroPostgresJS(schema, postgres(DATABASE));
+  const dbProvider = zeroPostgresJS(schema, postgres(DATABASE, { max: WRITERS }));
   const query = (name, args) => mustGetQuery(queries, name).fn({ args });
   const mutate = (transact) =>
     transact((tx, name, args) => mustGetMutator(mutators, name).fn({ tx, args }));
   const server = createServer(async (incoming, response) => {
     const url = `http://127.0.0.1:${port}${incoming.url}`;
     const request = new Request(url, { method: 'POST', body: await new Response(incoming).text() });
+    const asked = { request, userID: null, logLevel: 'error' };
     const result = await (incoming.url.startsWith('/mutate')
-      ? handleMutateRequest({ handler: mutate, dbProvider, userID: null, request, logLevel: 'error' })
-      : handleQueryRequest({ handler: query, schema, userID: null, request }));
+      ? handleMutateRequest({ ...asked, handler: mutate, dbProvider })
+      : handleQueryRequest({ ...asked, handler: query, schema }));
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify(result));
   });

@@ -27,7 +27,7 @@ public record ZeroServer(Daemon daemon, Path program) implements RowServer {
         Path ready = directory.resolve("ready");
         Daemon daemon = Daemon.start(
                 directory,
-                Map.of(),
+                Map.of("NODE_ENV", "production"), // else it checks itself all the time
                 List.of(
                         "unshare",
                         "--net",
@@ -57,7 +57,14 @@ public record ZeroServer(Daemon daemon, Path program) implements RowServer {
 
     @Override
     public List<String> clientCommand() {
-        return List.of("nsenter", "--target", Long.toString(daemon.pid()), "--net", program.toString());
+        return List.of(
+                "nsenter",
+                "--target",
+                Long.toString(daemon.pid()),
+                "--net",
+                "env",
+                "NODE_ENV=production",
+                program.toString());
     }
 
     @Override
