@@ -58,12 +58,12 @@ public record ZeroServer(Daemon daemon, Path program) implements RowServer {
     @Override
     public List<String> clientCommand() {
         return List.of(
+                "env",
+                "NODE_ENV=production",
                 "nsenter",
                 "--target",
                 Long.toString(daemon.pid()),
                 "--net",
-                "env",
-                "NODE_ENV=production",
                 program.toString());
     }
 
