@@ -13,7 +13,9 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -159,5 +161,20 @@ final class Histories {
         PartitionState state = state();
         IntStream.range(0, keys).forEach(i -> state.apply(merged(map, "k" + i, value(100 + i, i % 24))));
         return state;
+    }
+
+    /** Whether an entry would add nothing to a state. */
+    static boolean has(PartitionState state, Entry entry) {
+        return state.arrive(List.of(entry), true).effects().isEmpty();
+    }
+
+    /** Every cell by its place. */
+    static Map<String, Cell> content(PartitionState state) {
+        Map<String, Cell> content = new HashMap<>();
+        for (Entry entry :
+                state.changesSince(state.maps(), 0, Integer.MAX_VALUE).entries()) {
+            content.put(entry.map() + "/" + entry.key(), entry.cell());
+        }
+        return content;
     }
 }

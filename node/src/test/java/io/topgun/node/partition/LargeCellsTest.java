@@ -100,7 +100,7 @@ class LargeCellsTest {
             write(1, "f" + i, 300);
         }
         deliverAll();
-        assertEquals(SimulatedReplicas.content(writer.state), SimulatedReplicas.content(follower.state));
+        assertEquals(Histories.content(writer.state), Histories.content(follower.state));
         assertEquals(compared, replicas.comparedMessages);
     }
 }

@@ -33,8 +33,7 @@ class ReplicaOriginTest {
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
             assertEquals(
-                    Set.of("m/k", "m/old"),
-                    SimulatedReplicas.content(machine.state).keySet());
+                    Set.of("m/k", "m/old"), Histories.content(machine.state).keySet());
         }
     }
 
@@ -60,7 +59,7 @@ class ReplicaOriginTest {
         for (SimulatedReplicas.Machine machine : replicas.machines) {
             assertEquals(
                     Set.of("m/old", "m/k", "m/new"),
-                    SimulatedReplicas.content(machine.state).keySet());
+                    Histories.content(machine.state).keySet());
         }
     }
 
@@ -83,7 +82,7 @@ class ReplicaOriginTest {
         if (haveMet) {
             old.start();
             old.write("met", value(900, 1));
-            while (!SimulatedReplicas.content(away.state).containsKey("m/met")) {
+            while (!Histories.content(away.state).containsKey("m/met")) {
                 replicas.network.messages.removeIf(
                         message -> message.command() instanceof Replication.Follow && message.from() == old);
                 replicas.deliver(0);
@@ -99,7 +98,7 @@ class ReplicaOriginTest {
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertTrue(SimulatedReplicas.content(machine.state).keySet().containsAll(Set.of("m/meanwhile", "m/k")));
+            assertTrue(Histories.content(machine.state).keySet().containsAll(Set.of("m/meanwhile", "m/k")));
         }
     }
 
@@ -119,7 +118,7 @@ class ReplicaOriginTest {
         replicas.settle();
         part.start();
         part.write("own", value(420, 1));
-        while (!SimulatedReplicas.content(whole.state).containsKey("m/own") || part.state.size() < 5) {
+        while (!Histories.content(whole.state).containsKey("m/own") || part.state.size() < 5) {
             replicas.deliver(0);
         }
         whole.stop();
@@ -173,7 +172,7 @@ class ReplicaOriginTest {
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertTrue(SimulatedReplicas.content(machine.state).keySet().containsAll(Set.of("m/meanwhile", "m/k")));
+            assertTrue(Histories.content(machine.state).keySet().containsAll(Set.of("m/meanwhile", "m/k")));
         }
     }
 
@@ -193,7 +192,7 @@ class ReplicaOriginTest {
             replicas.deliver(0);
         }
         part.stop();
-        Set<String> copied = SimulatedReplicas.content(part.state).keySet();
+        Set<String> copied = Histories.content(part.state).keySet();
         whole.wipe();
         whole.start();
         whole.write("new", value(950, 1));
@@ -202,7 +201,7 @@ class ReplicaOriginTest {
         part.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertTrue(SimulatedReplicas.content(machine.state).keySet().containsAll(copied));
+            assertTrue(Histories.content(machine.state).keySet().containsAll(copied));
         }
     }
 
@@ -233,6 +232,6 @@ class ReplicaOriginTest {
         away.take(new Replication.SiblingsChanged(replicas.view(away)));
         assertEquals(ReplicaState.LIVE, away.own());
         replicas.settle();
-        assertTrue(SimulatedReplicas.content(away.state).containsKey("m/meanwhile"));
+        assertTrue(Histories.content(away.state).containsKey("m/meanwhile"));
     }
 }

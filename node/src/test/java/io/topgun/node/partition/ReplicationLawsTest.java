@@ -181,7 +181,7 @@ class ReplicationLawsTest {
         private void assertReplicated(List<Entry> cells) {
             for (Entry cell : cells) {
                 long having = Stream.concat(replicas.machines.stream().map(one -> one.state), replicas.lost.stream())
-                        .filter(state -> SimulatedReplicas.has(state, cell))
+                        .filter(state -> Histories.has(state, cell))
                         .count();
                 assertTrue(having >= 2, () -> "only " + having + " have " + cell);
             }
@@ -229,9 +229,7 @@ class ReplicationLawsTest {
         for (SimulatedReplicas.Machine machine : run.replicas.machines) {
             assertEquals(ReplicaState.LIVE, machine.own());
             assertTrue(machine.takesWrites(), "never handed over");
-            assertEquals(
-                    SimulatedReplicas.content(run.replicas.machines.getFirst().state),
-                    SimulatedReplicas.content(machine.state));
+            assertEquals(Histories.content(run.replicas.machines.getFirst().state), Histories.content(machine.state));
             written.forEach(one -> assertTrue(machine.has(one.entry()), () -> "lost " + one));
         }
     }

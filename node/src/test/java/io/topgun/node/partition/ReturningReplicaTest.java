@@ -45,7 +45,7 @@ class ReturningReplicaTest {
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertEquals(Map.of("m/k", object), SimulatedReplicas.content(machine.state));
+            assertEquals(Map.of("m/k", object), Histories.content(machine.state));
         }
     }
 
@@ -78,7 +78,7 @@ class ReturningReplicaTest {
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertEquals(Set.of("m/k"), SimulatedReplicas.content(machine.state).keySet());
+            assertEquals(Set.of("m/k"), Histories.content(machine.state).keySet());
         }
     }
 
@@ -103,7 +103,7 @@ class ReturningReplicaTest {
         state.arrive(List.of(new Entry("m", "k", folded)), true)
                 .effects()
                 .forEach(it -> state.apply(merged(it.cell())));
-        assertEquals(7, ((CounterCell) SimulatedReplicas.content(state).getOrDefault("m/k", folded)).value());
+        assertEquals(7, ((CounterCell) Histories.content(state).getOrDefault("m/k", folded)).value());
     }
 
     /** So it is when it gives up other entries, having been away for long. */
@@ -124,7 +124,7 @@ class ReturningReplicaTest {
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
             Cell sum = CounterCell.of(Optional.of(new CounterCell.Folded(40, 7, 0)), Shares.none());
-            assertEquals(Map.of("m/k", sum), SimulatedReplicas.content(machine.state));
+            assertEquals(Map.of("m/k", sum), Histories.content(machine.state));
         }
     }
 
@@ -152,7 +152,7 @@ class ReturningReplicaTest {
         away.start();
         replicas.settle();
         assertEquals(ReplicaState.LIVE, away.own());
-        assertEquals(Set.of("m/k"), SimulatedReplicas.content(away.state).keySet());
+        assertEquals(Set.of("m/k"), Histories.content(away.state).keySet());
     }
 
     /** However often it has to begin again. */
@@ -184,7 +184,7 @@ class ReturningReplicaTest {
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertEquals(Set.of("m/k"), SimulatedReplicas.content(machine.state).keySet());
+            assertEquals(Set.of("m/k"), Histories.content(machine.state).keySet());
         }
     }
 
@@ -229,7 +229,7 @@ class ReturningReplicaTest {
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertEquals(Set.of("m/k"), SimulatedReplicas.content(machine.state).keySet());
+            assertEquals(Set.of("m/k"), Histories.content(machine.state).keySet());
         }
     }
 
@@ -267,7 +267,7 @@ class ReturningReplicaTest {
         there.advanceFrontier(500);
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertFalse(SimulatedReplicas.content(machine.state).containsKey("m/gone"));
+            assertFalse(Histories.content(machine.state).containsKey("m/gone"));
             assertEquals(21, machine.state.size());
         }
     }

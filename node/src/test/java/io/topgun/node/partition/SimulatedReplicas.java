@@ -16,9 +16,7 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -284,13 +282,8 @@ final class SimulatedReplicas {
         }
 
         boolean has(Entry entry) {
-            return SimulatedReplicas.has(state, entry);
+            return Histories.has(state, entry);
         }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing
-    static boolean has(PartitionState state, Entry entry) {
-        return state.arrive(List.of(entry), true).effects().isEmpty();
     }
 
     ClusterView view(Machine looking) {
@@ -388,15 +381,5 @@ final class SimulatedReplicas {
         if (!network.isQuiet()) {
             throw new AssertionError("never quiet: " + network);
         }
-    }
-
-    /** Every cell by its place. */
-    static Map<String, Cell> content(PartitionState state) {
-        Map<String, Cell> content = new HashMap<>();
-        for (Entry entry :
-                state.changesSince(state.maps(), 0, Integer.MAX_VALUE).entries()) {
-            content.put(entry.map() + "/" + entry.key(), entry.cell());
-        }
-        return content;
     }
 }

@@ -51,7 +51,7 @@ class TurnTest {
     }
 
     private static Set<String> keys(SimulatedReplicas.Machine machine) {
-        return SimulatedReplicas.content(machine.state).keySet();
+        return Histories.content(machine.state).keySet();
     }
 
     private static List<Class<?>> kinds(List<Event> events) {
