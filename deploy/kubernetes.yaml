@@ -54,8 +54,8 @@ spec:
     metadata:
       labels: { app: topgun }
     spec:
-      # A node that stops hands over first: topgun.cluster.leave-timeout, and under a minute more at worst.
-      terminationGracePeriodSeconds: 90
+      # A node that stops hands over first: twelve times topgun.cluster.leave-timeout, and under a minute more at worst.
+      terminationGracePeriodSeconds: 300
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import io.topgun.crdt.Partitions;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class Readiness {
     /** Replicas that a partition should have elsewhere before one goes. */
     private static final int REMAINING = 2;
+
+    /** A service manager kills a node that takes too long, and the others then take it for failed. */
+    private static final int LEAVE_TIMEOUTS_MAX = 12;
 
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
     private static final Executor HEARD = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
@@ -117,8 +123,8 @@ public final class Readiness {
     }
 
     /**
-     * Completes once the others can do without this node that has told to leave, or after a time: each partition is live on two that
-     * stay, where there are two.
+     * Completes once the others can do without this node that has told to leave: each partition is live on two that stay, where there are
+     * two. Or after a time in which they have not got on with that, or after {@value #LEAVE_TIMEOUTS_MAX} times as long.
      */
     public CompletionStage<Void> whenDispensable(long timeoutMs) {
         if (directory.view().nodes().size() == 1) {
@@ -127,10 +133,38 @@ public final class Readiness {
         ClusterView before = directory.view();
         // First those that leave at the same time are heard of: each would count on the other.
         return CompletableFuture.runAsync(() -> othersStay = othersStay(before, directory.view()), HEARD)
-                .thenCompose(heard -> when(Readiness::isDispensable))
-                .thenApply(dispensable -> true)
-                .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
+                .thenCompose(
+                        heard -> whileCopied(when(view -> neededFor(view).isEmpty()), timeoutMs, LEAVE_TIMEOUTS_MAX))
                 .thenAccept(Readiness::warn);
+    }
+
+    /** Waits for a time, and again if the others get on; whether this node is dispensable then. */
+    private CompletableFuture<Boolean> whileCopied(CompletableFuture<Void> dispensable, long timeoutMs, int timesMax) {
+        int before = neededFor(directory.view()).size();
+        return dispensable
+                .thenApply(done -> true)
+                .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
+                .thenCompose(isDone -> {
+                    ClusterView view = directory.view();
+                    List<Integer> needed = neededFor(view);
+                    boolean getsOn = needed.size() < before || needed.stream().anyMatch(one -> isCopied(one, view));
+                    if (isDone || !getsOn || timesMax == 1) {
+                        return CompletableFuture.completedFuture(isDone);
+                    }
+                    LOG.info("This node stays while others copy {} of its partitions", needed.size());
+                    return whileCopied(dispensable, timeoutMs, timesMax - 1);
+                });
+    }
+
+    private static boolean isCopied(int partition, ClusterView view) {
+        return staying(view)
+                .map(node -> node.replicas().of(partition))
+                .anyMatch(state -> state.isRunning() && !isLive(state));
+    }
+
+    private static Stream<NodeInfo> staying(ClusterView view) {
+        return view.nodes().stream()
+                .filter(node -> !node.id().equals(view.self()) && node.isReachable() && !node.isLeaving());
     }
 
     private static boolean othersStay(ClusterView before, ClusterView now) {
@@ -160,14 +194,14 @@ public final class Readiness {
         }
     }
 
-    private static boolean isDispensable(ClusterView view) {
-        long others = view.nodes().stream()
-                .filter(node -> !node.id().equals(view.self()) && node.isReachable() && !node.isLeaving())
-                .count();
-        long wanted = Math.min(REMAINING, others);
+    /** The partitions here that are live on too few of the nodes that stay. */
+    private static List<Integer> neededFor(ClusterView view) {
+        long wanted = Math.min(REMAINING, staying(view).count());
         Replicas own = view.own().replicas();
-        return ClusterView.partitions(partition ->
+        return IntStream.range(0, Partitions.COUNT)
+                .filter(partition ->
                         own.of(partition).isRunning() && view.heirs(partition).size() < wanted)
-                == 0;
+                .boxed()
+                .toList();
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * @param grace how long a node may be away before its replicas are made anew elsewhere
  * @param recoveryTimeout how long a partition that no node here has waits for those that had it
  * @param keepMoved how long a node keeps what it has on disk of a partition that has moved to others
- * @param leaveTimeout how long a node that stops waits for others to have what it has
+ * @param leaveTimeout how long a node that stops waits for others that do not get on with copying what it has
  */
 public record ClusterSettings(
         String name,

@@ -178,6 +178,16 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldStayForLongerWhileAnotherCopiesButNotForEver() throws Exception {
+        nodes.set(node(1, true, all(ReplicaState.LIVE)), node(2, false, Replicas.NONE.with(7, ReplicaState.NEW)));
+        CompletableFuture<Void> leave = new Readiness(nodes, 3, () -> Awaited.NOBODY)
+                .whenDispensable(100)
+                .toCompletableFuture();
+        assertThrows(TimeoutException.class, () -> leave.get(1_600, TimeUnit.MILLISECONDS));
+        leave.get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
     void shouldGoAtLastWhateverTheOthersHave() throws Exception {
         nodes.set(node(1, true, all(ReplicaState.LIVE)), node(2, false, Replicas.NONE));
         new Readiness(nodes, 3, () -> Awaited.NOBODY)
