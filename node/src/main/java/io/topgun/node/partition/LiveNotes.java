@@ -40,16 +40,17 @@ final class LiveNotes {
         hasLooked &= now;
     }
 
-    /** What it notes at this time. */
-    List<Event> at(long nowMs, PartitionState state) {
+    /** What it notes at this time, by a clock that is trusted or not. */
+    List<Event> at(long nowMs, boolean isClockTrusted, PartitionState state) {
         if (!isLive || state.isBlank()) {
             return List.of();
         }
         long sinceMs = nowMs - state.liveMs();
         // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
         boolean isLate = hasLooked && sinceMs > 2 * everyMs;
-        // A note from the future is of a clock that was wrong.
-        boolean isOutdated = Math.abs(sinceMs) >= everyMs || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
+        // A note from the future is of a clock that was wrong, unless this one is.
+        boolean isAhead = isClockTrusted && -sinceMs >= everyMs;
+        boolean isOutdated = sinceMs >= everyMs || isAhead || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
         boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (isOutdated && !isLate);
         hasLooked = true;
         if (!isDue) {

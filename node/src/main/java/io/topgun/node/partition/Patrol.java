@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 
-/** Whose turn it is to be compared with: every live sibling when the siblings have changed, and from time to time; first who asks for it. */
+/** Whose turn it is to be compared with: every live sibling when one has gone or become live, and from time to time; first who asks for it. */
 final class Patrol {
     private final long everyMs;
     private final Queue<Sibling> due = new ArrayDeque<>();
@@ -21,13 +21,17 @@ final class Patrol {
         this.everyMs = everyMs;
     }
 
-    /** The siblings are these from now on. */
+    /** The siblings are these from now on. One that has only come has brought nothing yet, and needs the processors to catch up. */
     void siblings(List<Sibling> now) {
+        boolean isAsBefore =
+                now.containsAll(running) && now.stream().filter(Sibling::isLive).allMatch(live::contains);
         live = now.stream().filter(Sibling::isLive).toList();
         running = now.stream().filter(Sibling::isRunning).toList();
         asking.retainAll(running.stream().map(Sibling::id).toList());
-        due.clear();
-        due.addAll(live);
+        if (!isAsBefore) {
+            due.clear();
+            due.addAll(live);
+        }
     }
 
     /** A sibling that hands over asks to be compared with. */

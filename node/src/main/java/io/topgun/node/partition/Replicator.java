@@ -77,6 +77,7 @@ final class Replicator {
         comparison = Optional.empty();
         arrived.clear();
         siblings = List.of();
+        patrol.siblings(siblings);
         areAllKnown = false;
         notes.recovered(state, ports.clock().nowMs());
         onState = listener;
@@ -103,7 +104,9 @@ final class Replicator {
     }
 
     private List<Event> note(PartitionState state) {
-        return ports.storeFault().get().isEmpty() ? notes.at(ports.clock().nowMs(), state) : List.of();
+        return ports.storeFault().get().isEmpty()
+                ? notes.at(ports.clock().nowMs(), ports.clock().fault().isEmpty(), state)
+                : List.of();
     }
 
     boolean isLive() {

@@ -14,7 +14,7 @@ class LiveNotesTest {
 
     private void assertNotes(List<Long> expected, double day) {
         notes.isLive(true, state, (long) (day * DAY_MS));
-        List<Event> noted = notes.at((long) (day * DAY_MS), state);
+        List<Event> noted = notes.at((long) (day * DAY_MS), true, state);
         assertEquals(
                 expected,
                 noted.stream().map(note -> ((Event.Live) note).ms() / DAY_MS).toList());
@@ -48,6 +48,14 @@ class LiveNotesTest {
         assertNotes(List.of(400L), 400);
         assertNotes(List.of(), 399);
         assertNotes(List.of(100L), 100);
+    }
+
+    /** Else it would take itself for having been away, once the clock is set right. */
+    @Test
+    void shouldNotTakeANoteBackByAClockThatIsBehind() {
+        state.apply(new Event.FrontierAdvanced(1));
+        assertNotes(List.of(400L), 400);
+        assertEquals(List.of(), notes.at(100 * DAY_MS, false, state));
     }
 
     /** Its machine was asleep, say: it does not know yet that the others have gone on without it. */

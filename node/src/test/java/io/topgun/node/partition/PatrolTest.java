@@ -40,6 +40,15 @@ class PatrolTest {
     }
 
     @Test
+    void shouldNotCompareForOneThatCatchesUp() {
+        patrol.siblings(List.of(A, B));
+        assertEquals(both(), next(0, false));
+        patrol.siblings(List.of(A, B, sibling("pekko://c", ReplicaState.STORED)));
+        patrol.siblings(List.of(A, B, sibling("pekko://c", ReplicaState.RETURNING)));
+        assertEquals(none(), next(1, false));
+    }
+
+    @Test
     void shouldCompareAgainWhenItIsTime() {
         patrol.siblings(List.of(A, B));
         assertEquals(both(), next(0, true));
