@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
-import io.topgun.crdt.CborItems;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
@@ -16,10 +15,10 @@ import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
-import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.JsonValues;
 import io.topgun.protocol.Limits;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Selection;
 import java.io.IOException;
@@ -185,12 +184,6 @@ final class EntryCodec<T> {
         };
     }
 
-    /** What sets or removes a whole object, as a value: for a key that has held something else. */
-    static ValueCell toValue(FieldsCell whole) {
-        Stamp stamp = whole.base().orElseThrow().stamp();
-        return whole.isPresent() ? ValueCell.set(stamp, objectOf(whole), whole.life()) : ValueCell.remove(stamp);
-    }
-
     private TokenBuffer json(Object value, ObjectWriter writer) throws IOException {
         TokenBuffer json = new TokenBuffer(mapper, false);
         try {
@@ -210,25 +203,10 @@ final class EntryCodec<T> {
     private static byte[] valueOf(Cell cell) {
         return switch (cell) {
             case ValueCell value -> value.value().orElseThrow();
-            case FieldsCell fields -> objectOf(fields);
+            case FieldsCell fields -> ObjectValues.objectOf(fields);
             case OrCell set -> throw new IllegalArgumentException("Not an entry of a map of values");
             case CounterCell counter -> throw new IllegalArgumentException("Not an entry of a map of values");
         };
-    }
-
-    /** All fields as one value in canonical form. */
-    private static byte[] objectOf(FieldsCell cell) {
-        byte[] values = cell.values();
-        CborWriter out = new CborWriter(values.length + 64).map(cell.present());
-        int from = 0;
-        for (String name : cell.names()) {
-            int to = CborItems.end(values, from);
-            if (values[from] != CborItems.UNDEFINED) {
-                out.text(name).raw(values, from, to);
-            }
-            from = to;
-        }
-        return out.toByteArray();
     }
 
     private static ProtocolException invalid(Exception e) {

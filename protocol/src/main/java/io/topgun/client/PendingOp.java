@@ -5,6 +5,7 @@ import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.protocol.Level;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Op;
 import java.util.ArrayList;
 import java.util.List;
@@ -201,7 +202,7 @@ final class PendingOp implements Replica.Delta {
 
     /** Sets or removes the whole object as a value, under the same stamp. */
     void becomeValue() {
-        delta = delta.andThen(whole -> whole instanceof FieldsCell fields ? EntryCodec.toValue(fields) : whole);
+        delta = delta.andThen(whole -> whole instanceof FieldsCell fields ? ObjectValues.toValue(fields) : whole);
         make();
     }
 }

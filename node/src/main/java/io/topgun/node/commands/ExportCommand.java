@@ -33,7 +33,8 @@ public final class ExportCommand {
             usage: topgun export MAP [--url URL]
 
             Prints a line for each key: {"key":"a","value":...}, {"key":"a","values":[...]} of a set, {"key":"a","count":1} of a
-            counter. Bytes are in base64.
+            counter. Bytes are in base64. Of these import takes the first kind: bytes come back as that text, and
+            nothing expires any more.
             """;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -69,7 +70,8 @@ public final class ExportCommand {
             new ExportCommand(args.getFirst(), token == null ? node : node.withToken(token), out).run();
             return 0;
         } catch (TimeoutException e) {
-            System.err.println("topgun export: no answer from " + url);
+            System.err.println(
+                    "topgun export: " + url + " does not answer, or is not ready: topgun status --url " + url);
         } catch (ExecutionException e) {
             System.err.println("topgun export: " + e.getCause());
         } catch (IOException | ProtocolException | IllegalArgumentException e) {

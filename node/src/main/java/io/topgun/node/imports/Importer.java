@@ -199,6 +199,9 @@ final class Importer {
             }
         }
         for (Rejection rejection : ack.rejections()) {
+            if (rejection.code() == ErrorCode.KIND_MISMATCH && window.unsendAsValue(rejection.opId())) {
+                continue;
+            }
             Run row = new Run(rejection.opId(), 1);
             if (rejection.code() == ErrorCode.OVERLOADED || rejection.code() == ErrorCode.NOT_PERSISTED) {
                 window.unsend(row);

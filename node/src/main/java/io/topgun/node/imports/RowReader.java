@@ -117,7 +117,11 @@ final class RowReader {
                 && "key".equals(parser.nextFieldName())
                 && parser.nextToken() == JsonToken.VALUE_STRING) {
             String key = parser.getText();
-            if ("value".equals(parser.nextFieldName())) {
+            String holds = parser.nextFieldName();
+            if ("values".equals(holds) || "count".equals(holds)) {
+                throw new ProtocolException(ErrorCode.INVALID_VALUE, "Sets and counters are not imported: " + key);
+            }
+            if ("value".equals(holds)) {
                 parser.nextToken();
                 RowValue value = value();
                 if (parser.nextToken() == JsonToken.END_OBJECT) {

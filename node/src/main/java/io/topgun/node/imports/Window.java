@@ -1,5 +1,7 @@
 package io.topgun.node.imports;
 
+import io.topgun.crdt.FieldsCell;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Run;
 import java.util.ArrayList;
@@ -85,6 +87,18 @@ final class Window {
     /** To be sent again. */
     void unsend(Run run) {
         held.subMap(run.first(), run.first() + run.count()).forEach((row, one) -> unsent.put(row, one.op()));
+    }
+
+    /** Has a row that is an object sent again as one value, which is what a key takes that has held one; false if it is none. */
+    boolean unsendAsValue(long row) {
+        Held one = held.get(row);
+        if (one == null || !(one.op().delta() instanceof FieldsCell fields)) {
+            return false;
+        }
+        Op op = new Op(row, one.op().map(), one.op().key(), ObjectValues.toValue(fields));
+        held.put(row, new Held(op, one.bytes()));
+        unsent.put(row, op);
+        return true;
     }
 
     /** To be sent again, all of it: the connection is gone. */

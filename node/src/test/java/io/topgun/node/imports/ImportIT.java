@@ -172,6 +172,18 @@ class ImportIT {
     }
 
     @Test
+    void shouldPutAnObjectBackWhereAMistakeHasWrittenAText() throws Exception {
+        try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port)) {
+            var map = client.getMap("mended", Object.class);
+            map.set("a", "mistake").join();
+            Path file = Files.writeString(directory.resolve("mended.jsonl"), "{\"key\":\"a\",\"value\":{\"n\":1}}");
+            Process run = startImport(file, "mended");
+            assertEquals(0, run.waitFor(), () -> output(run));
+            await().atMost(PATIENCE).until(() -> map.get("a").equals(Optional.of(Map.of("n", 1))));
+        }
+    }
+
+    @Test
     void shouldExportWhatItThenTakes() throws Exception {
         String values = """
                 {"key":"a","value":{"n":1,"x":[true,null,{"y":"ü"}]}}
@@ -184,7 +196,7 @@ class ImportIT {
         Path file = Files.writeString(directory.resolve("exported.jsonl"), values + others);
         Process run = startImport(file, "exported");
         assertEquals(1, run.waitFor());
-        assertTrue(output(run).contains("row 3: INVALID_VALUE: Not a key and its value"), output(run));
+        assertTrue(output(run).contains("row 3: INVALID_VALUE: Sets and counters are not imported: c"), output(run));
         try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port);
                 TopGunClient other = TopGunClient.connect("http://127.0.0.1:" + port)) {
             client.getORMap("exported", Object.class).add("c", "red").join();
