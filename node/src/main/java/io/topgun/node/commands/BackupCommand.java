@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command {@code backup}: has a node, or all of its cluster, back up its store; exit code 0, 1 if one is missing, 2 if misused. */
+/** The command {@code backup}: has a node, or all of its cluster, back up its store; exit code 0, 1 if a node or a partition is missing, 2 if misused. */
 public final class BackupCommand {
     private static final String USAGE = "usage: topgun backup [--url URL] [--all]\n";
     private static final Duration STATUS_PATIENCE = Duration.ofSeconds(5);
@@ -48,8 +48,9 @@ public final class BackupCommand {
         if (status.statusCode() != 200) {
             return NodeRequest.print(status);
         }
+        JsonNode cluster = new ObjectMapper().readTree(status.body());
         List<String> nodes = new ArrayList<>();
-        for (JsonNode node : new ObjectMapper().readTree(status.body()).path("nodes")) {
+        for (JsonNode node : cluster.path("nodes")) {
             String told = node.path("url").asText();
             if (told.isEmpty()) {
                 System.err.println("topgun backup: " + node.path("address").asText()
@@ -61,6 +62,12 @@ public final class BackupCommand {
         int exitCode = 0;
         for (String node : nodes) {
             exitCode |= backUp(node);
+        }
+        int missing = cluster.path("withoutLiveReplica").size();
+        if (missing > 0) {
+            System.err.println(
+                    "topgun backup: " + missing + " partitions are live on none of these nodes: see topgun status");
+            return 1;
         }
         return exitCode;
     }
