@@ -46,7 +46,7 @@ public final class Main {
             usage: topgun bench [SCENARIO...] [--rounds N] [--seconds N] [--warm-up N] [--only NAME,...] [--entries N] [--report DIRECTORY]
                    topgun bench cities | codec | merge [--rounds N]
                    topgun faults [--nodes N] [--writers N] [--rate N] [--warm-up N] [--minutes N] [--seed S]
-                                 [--faults LIST] [--kills N] [--retention SECONDS] [--churn on]
+                                 [--faults LIST] [--kills N] [--retention SECONDS] [--churn on] [--stress off]
             scenarios: %s
             """.formatted(String.join(", ", SCENARIOS.keySet()));
 
@@ -130,7 +130,8 @@ public final class Main {
                             "--faults",
                             "--kills",
                             "--retention",
-                            "--churn");
+                            "--churn",
+                            "--stress");
                 default -> {
                     if (!SCENARIOS.keySet().containsAll(words)) {
                         throw misused();
@@ -249,6 +250,14 @@ public final class Main {
         return churn.equals("on");
     }
 
+    private static boolean isStressed(Request request) {
+        String stress = request.flags().getOrDefault("--stress", "on");
+        if (!stress.equals("on") && !stress.equals("off")) {
+            throw new IllegalArgumentException("--stress is on or off");
+        }
+        return stress.equals("on");
+    }
+
     private static int faults(Request request, Path data) throws IOException, InterruptedException {
         Duration time = Duration.ofMinutes(request.number("--minutes", 60));
         long seed = Long.parseLong(request.flags().getOrDefault("--seed", Long.toString(System.nanoTime())));
@@ -256,7 +265,7 @@ public final class Main {
                 .map(seconds -> Duration.ofSeconds(Integer.parseInt(seconds)));
         FaultsRun.Setup setup = new FaultsRun.Setup(
                 nodes(request),
-                new Load(request.number("--writers", 8), request.number("--rate", 0), retention),
+                new Load(request.number("--writers", 8), request.number("--rate", 0), retention, isStressed(request)),
                 seed,
                 chosenFaults(request),
                 request.number("--kills", 4),

@@ -15,6 +15,9 @@ import java.util.Set;
 
 /** The command {@code faults}: trials one after another, each with every fault, until the time is over and each was made once. */
 public final class FaultsRun {
+    /** What begins so fails a run, but does not end it: the data is sound, and the other faults are still to be made. */
+    static final String LATE = "late: ";
+
     private static final int FAULTS_SHOWN = 10;
     /** A longer wait is told, and fails no run: it may be for the processors, which nodes and clients share. */
     private static final Duration PERSISTED_WITHIN = Duration.ofSeconds(1);
@@ -30,6 +33,7 @@ public final class FaultsRun {
     private long repairs;
     private long downings;
     private long wrong;
+    private long late;
 
     /**
      * What is run.
@@ -85,7 +89,7 @@ public final class FaultsRun {
             }
         }
         report();
-        return wrong == 0;
+        return wrong + late == 0;
     }
 
     private Set<Fault> possible() throws InterruptedException {
@@ -148,7 +152,9 @@ public final class FaultsRun {
     }
 
     private void judge(List<String> faults) {
-        wrong += faults.size();
+        long slow = faults.stream().filter(fault -> fault.startsWith(LATE)).count();
+        late += slow;
+        wrong += faults.size() - slow;
         faults.stream().limit(FAULTS_SHOWN).forEach(fault -> out.println("  FOUND " + fault));
     }
 
@@ -180,7 +186,13 @@ public final class FaultsRun {
         if (!missing.isEmpty()) {
             out.println("not made: " + missing);
         }
-        out.println((wrong == 0 ? "passed: 0 lost, 0 invented, 0 taken back" : "FAILED: " + wrong + " findings")
-                + ", seed " + setup.seed() + ", " + Machine.now());
+        out.println(verdict() + ", seed " + setup.seed() + ", " + Machine.now());
+    }
+
+    private String verdict() {
+        if (wrong > 0) {
+            return "FAILED: " + (wrong + late) + " findings";
+        }
+        return (late > 0 ? "FAILED: " + late + " times late, but" : "passed:") + " 0 lost, 0 invented, 0 taken back";
     }
 }

@@ -23,14 +23,14 @@ final class Grid implements AutoCloseable {
     private static final Pattern VOTERS = Pattern.compile("topgun_lock_voters (\\d+)");
 
     private final Path directory;
-    private final Optional<Duration> retention;
+    private final Load load;
     private final List<Victim> nodes = new CopyOnWriteArrayList<>();
     private List<Victim> leaving = List.of();
 
-    /** So many nodes, not yet started: the first founds the cluster, the others join it. What was removed they remember for so long, or 30 days. */
-    Grid(Path directory, int count, Optional<Duration> retention) throws IOException {
+    /** So many nodes, not yet started: the first founds the cluster, the others join it. */
+    Grid(Path directory, int count, Load load) throws IOException {
         this.directory = directory;
-        this.retention = retention;
+        this.load = load;
         for (int i = 0; i < count; i++) {
             add();
         }
@@ -40,7 +40,7 @@ final class Grid implements AutoCloseable {
     Victim add() throws IOException {
         int number = nodes.size() + 1;
         List<String> join = nodes.stream().map(Victim::seed).toList();
-        Victim node = new Victim(directory.resolve("node" + number), number, join, retention);
+        Victim node = new Victim(directory.resolve("node" + number), number, join, load);
         nodes.add(node);
         return node;
     }

@@ -5,14 +5,16 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Who writes, how much, and for how long the nodes remember what was removed.
+ * Who writes, how much, and how the nodes keep it.
  *
  * @param writers clients that write; as many more hold replicas as there are nodes
  * @param writesPerSecond of all of them together, on average; 0: as fast as answers come
  * @param retention empty: for longer than any run. Else a cell no longer tells all that it came of, so every write is made to
  *     last: {@link Checker} then knows what must show
+ * @param isStressed whether nodes take snapshots and write tables far more often than by default, so that faults fall into these; that is
+ *     to find losses, and makes waits longer than a user's
  */
-public record Load(int writers, int writesPerSecond, Optional<Duration> retention) {
+public record Load(int writers, int writesPerSecond, Optional<Duration> retention, boolean isStressed) {
     /** So that an hour's history fits the memory and a node is not only busy. */
     private static final int PAUSE_MS_MAX = 60;
 
@@ -24,7 +26,7 @@ public record Load(int writers, int writesPerSecond, Optional<Duration> retentio
 
     /** Nothing is forgotten. */
     public Load(int writers, int writesPerSecond) {
-        this(writers, writesPerSecond, Optional.empty());
+        this(writers, writesPerSecond, Optional.empty(), true);
     }
 
     /** How long a writer rests that has written so much: a time whose mean keeps the rate, if answers come at once. */
@@ -39,6 +41,7 @@ public record Load(int writers, int writesPerSecond, Optional<Duration> retentio
     public String toString() {
         return writers + " writers"
                 + (writesPerSecond == 0 ? "" : ", " + writesPerSecond + " writes a second")
+                + (isStressed ? "" : ", snapshots and tables as by default")
                 + retention
                         .map(time -> ", what was removed forgotten after " + time)
                         .orElse("");

@@ -93,7 +93,7 @@ final class Scaling {
         figures.accept("%s: all replicas live after %d ms, balanced within %d %% after %d ms"
                 .formatted(with, whole.toMillis(), IMBALANCE_PERCENT_MAX, balanced.toMillis()));
         if (balanced.compareTo(BALANCED_WITHIN.multipliedBy(changed)) > 0) {
-            findings.accept("placement: " + with + " were balanced after " + balanced + " only");
+            findings.accept(FaultsRun.LATE + with + " were balanced after " + balanced + " only");
         }
     }
 }

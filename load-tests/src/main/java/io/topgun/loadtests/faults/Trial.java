@@ -48,7 +48,7 @@ final class Trial implements AutoCloseable {
     Trial(Path directory, int nodes, Load load, long seed) throws IOException {
         isForgetting = load.retention().isPresent();
         checker = new Checker(isForgetting);
-        grid = new Grid(directory, nodes, load.retention());
+        grid = new Grid(directory, nodes, load);
         clients = new Clients(nodes, load, seed);
         faults = new Making(grid, clients);
     }
@@ -119,7 +119,6 @@ final class Trial implements AutoCloseable {
         }
         history().hold();
         List<String> found = check(areAllNew ? Checker.Stores.RESTARTED : Checker.Stores.SAME);
-        found.addAll(faults.takeFindings());
         if (leastLive.orElse(0) < liveMin(step)) {
             found.add("placement: " + sampler.seen());
         }
@@ -128,6 +127,7 @@ final class Trial implements AutoCloseable {
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - healedNanos);
         checkSelections(found);
+        found.addAll(faults.takeFindings());
         history().goOn();
         clients.open(grid.addresses());
         clients.awaitAcknowledgements(1);

@@ -8,7 +8,6 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,22 +37,22 @@ final class Victim implements AutoCloseable {
     private final int httpPort;
     private final int clusterPort;
     private final List<String> join;
-    private final Optional<Duration> retention;
+    private final Load load;
     private Optional<NodeProcess> process = Optional.empty();
     private Path disk;
     private int snapshotEvery;
     private boolean mayRun;
     private int downings;
 
-    /** The node of a number from 1 on, that joins these members at its start, or nobody; what was removed it remembers for so long, or 30 days. */
-    Victim(Path directory, int number, List<String> join, Optional<Duration> retention) throws IOException {
+    /** The node of a number from 1 on, that joins these members at its start, or nobody. */
+    Victim(Path directory, int number, List<String> join, Load load) throws IOException {
         this.number = number;
         this.directory = Files.createDirectories(directory);
         this.clock = new FakeClock(directory);
         this.httpPort = freePort(PORTS_FROM);
         this.clusterPort = freePort(httpPort + 1);
         this.join = List.copyOf(join);
-        this.retention = retention;
+        this.load = load;
         this.disk = data();
     }
 
@@ -105,10 +104,8 @@ final class Victim implements AutoCloseable {
         launch();
     }
 
-    private void launch() throws IOException {
-        Path config = directory.resolve("node.conf");
-        // Little memory for rows, so that faults fall into flushes too and a full disk is felt soon.
-        Files.writeString(config, """
+    private String settings() {
+        String always = """
                 topgun.http.host = "%s"
                 topgun.cluster.host = "%s"
                 topgun.cluster.port = %d
@@ -116,18 +113,23 @@ final class Victim implements AutoCloseable {
                 topgun.cluster.keep-moved = 5s
                 # And a node that has left is forgotten, which else takes an hour.
                 pekko.remote.artery.advanced.remove-quarantined-association-after = 20s
-                topgun.replica.snapshot-every-events = %d
-                topgun.persistence.rocksdb.write-buffer = 256 KiB
                 # So that a packet tells whose it is.
                 pekko.remote.artery.advanced.tcp.outbound-client-hostname = "%s"
-                """.formatted(host(), host(), clusterPort, snapshotEvery, host()));
-        if (retention.isPresent()) {
-            Files.writeString(
-                    config,
-                    "topgun.replica { tombstone-retention = %d ms, frontier-every = 500 ms }"
-                            .formatted(retention.get().toMillis()),
-                    StandardOpenOption.APPEND);
-        }
+                """.formatted(host(), host(), clusterPort, host());
+        String stressed = """
+                topgun.replica.snapshot-every-events = %d
+                # So that faults fall into flushes too, and a full disk is felt soon.
+                topgun.persistence.rocksdb.write-buffer = 256 KiB
+                """.formatted(snapshotEvery);
+        String forgetting = load.retention()
+                .map(time -> "topgun.replica { tombstone-retention = %d ms, frontier-every = 500 ms }"
+                        .formatted(time.toMillis()))
+                .orElse("");
+        return always + (load.isStressed() ? stressed : "") + forgetting;
+    }
+
+    private void launch() throws IOException {
+        Path config = Files.writeString(directory.resolve("node.conf"), settings());
         List<String> flags = new ArrayList<>(List.of("--config", config.toString(), "--port", "" + httpPort));
         if (!join.isEmpty()) {
             flags.addAll(List.of("--join", String.join(",", join)));

@@ -24,6 +24,9 @@ import java.util.concurrent.Callable;
  */
 final class Writer implements Callable<Integer> {
     private static final int BACK_OFF_MS_MAX = 200;
+    /** Before a node that was not tried yet, as the SDK and the Java client wait. */
+    private static final int HOP_MS_MAX = 100;
+
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Gate gate;
@@ -71,7 +74,8 @@ final class Writer implements Callable<Integer> {
                 write(peer, sync);
             } catch (IOException e) {
                 lost++;
-                Thread.sleep(random.nextInt(BACK_OFF_MS_MAX)); // the fault, as was to be expected
+                // The fault, as was to be expected.
+                Thread.sleep(random.nextInt(lost < nodes.get().size() ? HOP_MS_MAX : BACK_OFF_MS_MAX));
             }
         }
     }
