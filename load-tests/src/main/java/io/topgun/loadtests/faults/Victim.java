@@ -26,7 +26,8 @@ final class Victim implements AutoCloseable {
     private static final int REFUSED = 2;
     private static final int TERMINATED = 128 + 15;
 
-    private static final Duration STOP_MAX = Duration.ofSeconds(60);
+    /** As the files in deploy/ allow. */
+    private static final Duration STOP_MAX = Duration.ofSeconds(300);
     /** Below those that the kernel gives to clients, and others for each run. */
     private static final int PORTS_FROM =
             12_000 + (int) (ProcessHandle.current().pid() % 1_000) * 20;

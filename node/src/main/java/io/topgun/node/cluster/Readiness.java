@@ -157,9 +157,12 @@ public final class Readiness {
     }
 
     private static boolean isCopied(int partition, ClusterView view) {
-        return staying(view)
-                .map(node -> node.replicas().of(partition))
-                .anyMatch(state -> state.isRunning() && !isLive(state));
+        boolean hasSource = isLive(view.own().replicas().of(partition))
+                || !view.heirs(partition).isEmpty();
+        return hasSource
+                && staying(view)
+                        .map(node -> node.replicas().of(partition))
+                        .anyMatch(state -> state.isRunning() && !isLive(state));
     }
 
     private static Stream<NodeInfo> staying(ClusterView view) {

@@ -100,6 +100,7 @@ public final class Vacancies {
             if (node.isLeaving()) {
                 Away told = away.getOrDefault(address, new Away(node, nowMs));
                 // The grace begins when it is gone; or before, as one whose store takes no writes leaves and stays.
+                // So one that stays long for others to copy from has less of it.
                 long sinceMs = Math.min(nowMs, told.toldMs() + leaving.toMillis());
                 away.put(address, new Away(told.storeId(), told.had(), told.toldMs(), sinceMs));
             } else {

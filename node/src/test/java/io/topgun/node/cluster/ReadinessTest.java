@@ -188,6 +188,15 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldNotStayForOneThatHasNobodyToCopyFrom() throws Exception {
+        nodes.set(node(1, true, all(ReplicaState.NEW)), node(2, false, all(ReplicaState.NEW)));
+        new Readiness(nodes, 3, () -> Awaited.NOBODY)
+                .whenDispensable(1_000)
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
     void shouldGoAtLastWhateverTheOthersHave() throws Exception {
         nodes.set(node(1, true, all(ReplicaState.LIVE)), node(2, false, Replicas.NONE));
         new Readiness(nodes, 3, () -> Awaited.NOBODY)
