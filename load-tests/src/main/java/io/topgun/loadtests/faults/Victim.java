@@ -16,9 +16,17 @@ import java.util.OptionalInt;
 
 /** A node that is to suffer, in a process that may be another after each fault. One that the cluster downed is started again, as a service manager does. */
 final class Victim implements AutoCloseable {
-    /** A node that lives for seconds is not worth the better compiler. */
-    private static final List<String> QUICK_TO_START =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m");
+    /**
+     * A node that lives for seconds is not worth the better compiler. With the serial collector each growth of the heap, of its classes or
+     * of its code would stop it for up to a second, which its clients would wait for.
+     */
+    private static final List<String> QUICK_TO_START = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-Xms512m",
+            "-Xmx512m",
+            "-XX:MetaspaceSize=256m",
+            "-XX:ReservedCodeCacheSize=240m");
 
     /** A node ends with it when the others went on without it. */
     private static final int DOWNED = 3;
