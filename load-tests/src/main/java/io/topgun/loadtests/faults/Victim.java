@@ -35,7 +35,7 @@ final class Victim implements AutoCloseable {
     private static final int TERMINATED = 128 + 15;
 
     /** As the files in deploy/ allow. */
-    private static final Duration STOP_MAX = Duration.ofSeconds(300);
+    private static final Duration STOP_MAX = Duration.ofMinutes(5);
     /** Below those that the kernel gives to clients, and others for each run. */
     private static final int PORTS_FROM =
             12_000 + (int) (ProcessHandle.current().pid() % 1_000) * 20;
