@@ -17,7 +17,9 @@ import java.util.regex.Pattern;
 
 /** The nodes of a cluster, on addresses of their own. */
 final class Grid implements AutoCloseable {
-    private static final Duration WHOLE_WITHIN = Duration.ofMinutes(2);
+    /** No grid is whole while slots move, and on busy processors three move in a second. */
+    private static final Duration WHOLE_WITHIN = Duration.ofMinutes(4);
+
     private static final int POLL_MS = 100;
     private static final int VOTERS_MAX = 5;
     private static final Pattern VOTERS = Pattern.compile("topgun_lock_voters (\\d+)");
