@@ -112,10 +112,16 @@ class ImportIT {
         assertEquals(7, new CborReader(seven.value().orElseThrow()).integer());
     }
 
+    /** Makes a key a counter, whose place no row takes. */
+    private void count(String map, String key) {
+        try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port)) {
+            client.getCounters(map).add(key, 1).join();
+        }
+    }
+
     @Test
     void shouldListWhatTheNodeRejects() throws Exception {
-        Path first = Files.writeString(directory.resolve("first.json"), "[\"x\"]");
-        assertEquals(0, startImport(first, "kinds", ".").waitFor());
+        count("kinds", "x");
         Path second = Files.writeString(directory.resolve("second.json"), "[{\"id\": \"x\"}, {\"id\": \"y\"}]");
         Process run = startImport(second, "kinds", "id");
         assertEquals(1, run.waitFor());
@@ -149,8 +155,7 @@ class ImportIT {
 
     @Test
     void shouldTellAgainOfARowThatTheNodeRejectedBeforeItWasKilled() throws Exception {
-        Path value = Files.writeString(directory.resolve("value.json"), "[\"5000\"]");
-        assertEquals(0, startImport(value, "rejected", ".").waitFor());
+        count("rejected", "5000");
         Path file = manyRows();
         Process first = startImport(file, "rejected", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() == 5_000 || !first.isAlive());
