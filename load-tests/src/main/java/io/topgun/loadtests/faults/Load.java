@@ -11,8 +11,7 @@ import java.util.Random;
  * @param writesPerSecond of all of them together, on average; 0: as fast as answers come
  * @param retention empty: for longer than any run. Else a cell no longer tells all that it came of, so every write is made to
  *     last: {@link Checker} then knows what must show
- * @param isStressed whether nodes take snapshots and write tables far more often than by default, so that faults fall into these; that is
- *     to find losses, and makes waits longer than a user's
+ * @param isStressed whether nodes take snapshots and write tables far more often than by default, so that faults fall into these
  */
 public record Load(int writers, int writesPerSecond, Optional<Duration> retention, boolean isStressed) {
     /** So that an hour's history fits the memory and a node is not only busy. */
