@@ -127,7 +127,12 @@ public final class EntryReads {
                     .filter(answer -> tags.test(answer.getKey()))
                     .flatMap(answer -> answer.getValue().stream())
                     .filter(entry -> entry.key().equals(key))
-                    .reduce((a, b) -> new Entry(a.map(), key, Kinds.merge(a.cell(), b.cell())));
+                    .reduce((a, b) -> new Entry(a.map(), key, together(a.cell(), b.cell())));
+        }
+
+        /** What two replicas will both have once each has heard of the other. */
+        private static Cell together(Cell a, Cell b) {
+            return Kinds.merge(Kinds.withOwnShares(a, b), Kinds.withOwnShares(b, a));
         }
     }
 }

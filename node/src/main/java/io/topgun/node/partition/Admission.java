@@ -2,7 +2,6 @@ package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CellKind;
-import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
@@ -133,7 +132,7 @@ final class Admission {
             Cell state = entry.state;
             boolean isOther = state != null && state.kind() != arriving.cell().kind();
             clashes += isOther ? 1 : 0;
-            Cell cell = withOwnShares(arriving.cell(), state);
+            Cell cell = Kinds.withOwnShares(arriving.cell(), state);
             Cell joined = state == null ? cell : Kinds.merge(state, cell);
             if (joined == state || (state != null && isForgotten(cell, state))) {
                 continue;
@@ -147,18 +146,6 @@ final class Admission {
             new Remains(frontierMs).of(cell, state).ifPresent(rest -> takeIfNew(entry, rest));
         }
         return new Arrival(takeChanges(), stale, clashes);
-    }
-
-    /** A folded part takes the place of the shares that it covers, though it may lack one of them: so these are folded too, and the greater sum stays. */
-    static Cell withOwnShares(Cell arriving, @Nullable Cell state) {
-        if (state instanceof CounterCell own
-                && arriving instanceof CounterCell theirs
-                && theirs.folded().isPresent()) {
-            return own.pruned(theirs.folded().get().ms() + CounterCell.SHARE_MS)
-                    .map(theirs::merge)
-                    .orElse(theirs);
-        }
-        return arriving;
     }
 
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing

@@ -226,7 +226,7 @@ final class MapRepair {
         own.inBuckets(map, depth, Set.copyOf(fetched.buckets()), (bucket, mine, digest) -> {
             Entry theirs = merged.get(mine.key());
             merged.computeIfPresent(
-                    mine.key(), (key, it) -> new Entry(map, key, Admission.withOwnShares(it.cell(), mine.cell())));
+                    mine.key(), (key, it) -> new Entry(map, key, Kinds.withOwnShares(it.cell(), mine.cell())));
             Optional<Cell> rest = remains.of(mine.cell(), theirs == null ? null : theirs.cell());
             if (!rest.equals(Optional.of(mine.cell()))) {
                 dropped.add(new Repair.Address(map, mine.key()));

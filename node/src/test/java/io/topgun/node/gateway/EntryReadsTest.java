@@ -3,6 +3,7 @@ package io.topgun.node.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
@@ -116,6 +117,18 @@ class EntryReadsTest {
     void shouldReadWhatAnyReplicaHas() throws Exception {
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.live(LAST), Node.live(OLD)));
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(LAST)));
+    }
+
+    /** One has folded its shares before the other one's reached it. */
+    @Test
+    void shouldCountAShareThatAFoldedPartLacks() throws Exception {
+        CounterCell both = CounterCell.share(Stamp.of(3, 0, "a"), 10, 0);
+        Cell folded = both.pruned(3 + CounterCell.SHARE_MS).orElseThrow();
+        Node lacking = Node.live(new Entry("m", "k", folded));
+        Node whole = Node.live(new Entry("m", "k", both.merge(CounterCell.share(Stamp.of(2, 0, "b"), 1, 0))));
+        for (Optional<List<Entry>> read : List.of(read(lacking, whole), read(whole, lacking))) {
+            assertEquals(11, ((CounterCell) read.orElseThrow().getFirst().cell()).value());
+        }
     }
 
     /** Of the two that had the last write one may be gone, and the other is the one that does not answer. */
