@@ -16,6 +16,8 @@ final class Network {
     /** Of this namespace alone. */
     private static final Path RETRIES = Path.of("/proc/sys/net/ipv4/tcp_retries2");
 
+    private static final Path CONGESTION_CONTROL = Path.of("/proc/sys/net/ipv4/tcp_congestion_control");
+
     private static final String COUNTS = "topgun_counts";
     private static final Pattern BYTES = Pattern.compile("bytes (\\d+)");
 
@@ -48,6 +50,20 @@ final class Network {
     /** From now on so many per cent of these packets end their connection; only their sender is told. */
     void reset(Victim node, List<Victim> others, int percent) throws InterruptedException {
         filterSome(node, others, percent, "reject with tcp reset");
+    }
+
+    /**
+     * Has the connections that are opened from now on use the congestion control that every kernel has, where that can be said. BBR takes
+     * a narrow link for a policer and keeps to its rate for 48 round trips: with the loopback's packets for a minute behind the healing.
+     */
+    static void useReno() {
+        try {
+            if (Namespace.isOwn()) {
+                Files.writeString(CONGESTION_CONTROL, "reno");
+            }
+        } catch (IOException e) {
+            // Read only, as in a container: the machine's own stays.
+        }
     }
 
     /** From now on each of these links carries so many kilobytes a second, and loses the rest. */

@@ -15,6 +15,9 @@ import java.util.OptionalInt;
 /** A grid with its clients from empty disks on, and what is found wrong with it after each fault. */
 final class Trial implements AutoCloseable {
     private static final Duration HEALED_WITHIN = Duration.ofSeconds(10);
+    /** Until then what a node lacks may be on its way. Less than the 30 s in which comparisons would make up for what shipping loses. */
+    private static final Duration HEALED_AT_LAST = Duration.ofSeconds(25);
+
     private static final int FIRST_SNAPSHOT_AFTER = 100;
     /** Replicas that a partition has live at any time while nodes come and go as they are asked to. */
     private static final int LIVE_MIN = 2;
@@ -73,6 +76,7 @@ final class Trial implements AutoCloseable {
 
     /** Starts the grid and lets the clients write for a while. */
     void start(Duration warmUp) throws IOException, InterruptedException {
+        Network.useReno();
         for (Victim node : grid.nodes()) {
             node.start(node.data(), FIRST_SNAPSHOT_AFTER);
         }
@@ -125,7 +129,7 @@ final class Trial implements AutoCloseable {
         if (step.fault() != Fault.KILL_ALL) { // those who start at once may begin apart, and give way
             found.addAll(tooManyEnded(step, downings));
         }
-        Duration equal = Duration.ofNanos(System.nanoTime() - healedNanos);
+        Duration equal = sinceHealed();
         checkSelections(found);
         found.addAll(faults.takeFindings());
         history().goOn();
@@ -194,9 +198,9 @@ final class Trial implements AutoCloseable {
         return found;
     }
 
-    /** Only if all else is well: nodes that differ give nothing to compare with. */
+    /** Only if all else is sound: nodes that differ give nothing to compare with. */
     private void checkSelections(List<String> found) throws InterruptedException {
-        if (found.isEmpty()) {
+        if (found.stream().allMatch(finding -> finding.startsWith(FaultsRun.LATE))) {
             found.addAll(selectors.check(grid.nodes().getFirst(), HEALED_WITHIN));
         }
     }
@@ -205,11 +209,16 @@ final class Trial implements AutoCloseable {
     private List<String> check(Checker.Stores stores) throws InterruptedException {
         List<Observation> nodes = new ArrayList<>();
         List<String> unequal = observe(nodes);
-        while (!unequal.isEmpty() && System.nanoTime() - healedNanos < HEALED_WITHIN.toNanos()) {
+        boolean isLate = false;
+        while (!unequal.isEmpty() && sinceHealed().compareTo(HEALED_AT_LAST) < 0) {
+            isLate = sinceHealed().compareTo(HEALED_WITHIN) >= 0;
             Thread.sleep(20);
             unequal = observe(nodes);
         }
         List<String> found = new ArrayList<>(unequal);
+        if (isLate && unequal.isEmpty()) {
+            found.add(FaultsRun.LATE + "nodes and clients were equal after " + sinceHealed() + " only");
+        }
         if (nodes.size() == grid.nodes().size()) {
             found.addAll(checker.check(clients.history().copy(), nodes, grid.isOne() ? stores : Checker.Stores.ANY));
         }
@@ -217,6 +226,10 @@ final class Trial implements AutoCloseable {
         found.addAll(clients.holds().faults());
         found.addAll(faults.lostOfBulk());
         return found;
+    }
+
+    private Duration sinceHealed() {
+        return Duration.ofNanos(System.nanoTime() - healedNanos);
     }
 
     /** Fills a list with what every node tells; what is not equal. */
@@ -235,13 +248,13 @@ final class Trial implements AutoCloseable {
         boolean isMoving =
                 nodes.stream().anyMatch(node -> !node.slicesThatDiffer().isEmpty());
         if (isMoving || !Checker.unequal(nodes).isEmpty()) {
-            found.add("unequal: the nodes are, " + HEALED_WITHIN + " after the healing");
+            found.add("unequal: the nodes are, " + HEALED_AT_LAST + " after the healing");
         }
         for (Watcher watcher : clients.watchers()) {
             List<Observation.Slice> differing =
                     watcher.holdings().differing(nodes.get(0).digests());
             if (!differing.isEmpty()) {
-                found.add("unequal: " + HEALED_WITHIN + " after the healing a client differs in " + differing);
+                found.add("unequal: " + HEALED_AT_LAST + " after the healing a client differs in " + differing);
             }
         }
         return found;
