@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -124,22 +125,58 @@ class BackupIT {
         }
     }
 
+    /** As docs/operations.md tells it; no copy has all partitions. */
     @Test
     @Tag("slow")
-    void shouldBackUpEachNodeOfACluster() throws Exception {
-        try (NodeProcess first = NodeProcess.start(dir.resolve("1"), "");
-                NodeProcess second = NodeProcess.start(
-                        dir.resolve("2"), "topgun.cluster.seeds = [\"" + first.joinAddress() + "\"]")) {
-            second.port();
-            await().atMost(PATIENCE).until(() -> first.metric("topgun_nodes") == 2);
-            List<String> nodes = new ArrayList<>();
-            Matcher made = MADE.matcher(backUp(0, "--url", url(second), "--all"));
-            while (made.find()) {
-                nodes.add(made.group(1));
-                assertTrue(Files.exists(Path.of(made.group(2)).resolve("store/db/CURRENT")));
+    @Timeout(300)
+    void shouldHaveEverythingInAClusterThatStartsFromTheCopiesOfAllNodes() throws Exception {
+        String two = "topgun.cluster { replicas = 2, grace = 1s, keep-moved = 1s }\n";
+        List<Path> copies = new ArrayList<>();
+        Set<Long> before;
+        try (NodeProcess first = NodeProcess.start(dir.resolve("1"), two);
+                NodeProcess second = NodeProcess.start(dir.resolve("2"), two + seed(first.joinAddress()));
+                NodeProcess third = NodeProcess.start(dir.resolve("3"), two + seed(first.joinAddress()))) {
+            Set<String> urls = Set.of(url(first), url(second), url(third));
+            await().atMost(PATIENCE.multipliedBy(3))
+                    .during(Duration.ofSeconds(4))
+                    .until(() -> isSettled(first));
+            try (SteadyWriter writer = new SteadyWriter(first.sync(), "steady")) {
+                await().atMost(PATIENCE).until(() -> writer.acknowledgedCount() > 1_000);
+                before = writer.acknowledged();
+                Matcher made = MADE.matcher(backUp(0, "--url", url(second), "--all"));
+                Set<String> asked = new HashSet<>();
+                while (made.find()) {
+                    asked.add(made.group(1));
+                    copies.add(Files.createDirectory(dir.resolve("copy-" + copies.size())));
+                    copy(Path.of(made.group(2)), copies.getLast());
+                }
+                assertEquals(urls, asked);
             }
-            assertEquals(Set.of(url(first), url(second)), Set.copyOf(nodes));
+            third.kill();
+            backUp(1, "--url", url(second), "--all");
         }
+        int port = NodeProcess.freePort();
+        String all = two + "pekko.cluster.min-nr-of-members = 3\n" + seed("127.0.0.1:" + port);
+        try (NodeProcess first = NodeProcess.start(copies.get(0), all + "topgun.cluster.port = " + port);
+                NodeProcess second = NodeProcess.start(copies.get(1), all);
+                NodeProcess third = NodeProcess.start(copies.get(2), all)) {
+            for (NodeProcess node : List.of(first, second, third)) {
+                await().atMost(PATIENCE)
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .untilAsserted(() -> assertEquals(List.of(), SteadyWriter.lost(node.port(), "steady", before)));
+            }
+        }
+    }
+
+    private static String seed(String address) {
+        return "topgun.cluster.seeds = [\"" + address + "\"]\n";
+    }
+
+    private static boolean isSettled(NodeProcess node) throws IOException, InterruptedException {
+        String status = node.get("/status").body();
+        return status.contains("have 2 live replicas.")
+                && !status.contains("on disk only")
+                && !status.contains("271 live");
     }
 
     @Test
