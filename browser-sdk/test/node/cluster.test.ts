@@ -202,10 +202,11 @@ describe('clients of nodes that are restarted one after another', () => {
       rounds++;
       for (const { at, map, tags, counters } of writers) {
         const key = `${at}-${rounds}`;
-        results.push(map.set(key, rounds).server, tags.add('k', key).server);
+        // A set of their own for each round: one of thousands of tags takes the processors from the node that starts.
+        results.push(map.set(key, rounds).server, tags.add(`${rounds}`, key).server);
         results.push(counters.add('k').server);
       }
-    }, 50);
+    }, 100);
     try {
       for (const one of nodes) {
         await one.stop();
@@ -225,7 +226,8 @@ describe('clients of nodes that are restarted one after another', () => {
     const counts = fresh.getCounters(`${name}-counts`);
     await until('all is there', () => {
       const all = 3 * rounds;
-      return values.size === all && sets.get('k').length === all && counts.get('k') === all;
+      const tags = [...sets.entries()].flatMap(([, some]) => some);
+      return values.size === all && tags.length === all && counts.get('k') === all;
     });
   }, 300_000);
 });

@@ -128,6 +128,7 @@ class ClockIT {
 
     /** A client may be so far ahead, and a node that is started with a lower bound finds itself behind it. */
     @Test
+    @Tag("slow")
     void shouldTakeNoWritesWhenItStartsBehindWhatWasWritten() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "");
                 RawPeer peer = RawPeer.greeted(node.port(), "w")) {

@@ -260,6 +260,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayThatTheClusterPortIsTaken() throws Exception {
         try (NodeProcess first = start("1", "")) {
             String port = first.joinAddress().replaceFirst(".*:", "");
@@ -293,6 +294,7 @@ class ClusterIT {
 
     /** All were stopped, and another one had everything. */
     @Test
+    @Tag("slow")
     void shouldSayForWhomItWaitsAndThatItGoesOnWithoutThem() throws Exception {
         int port = NodeProcess.freePort();
         int clusterPort = NodeProcess.freePort();
@@ -324,6 +326,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndWithAnErrorWhenTheClusterDoesNotTakeIt() throws Exception {
         String other = "topgun.cluster.replicas = 2\n";
         try (NodeProcess first = start("1", "");

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ class HeapIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeNothingButRemovalsWhileTheHeapIsFull() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "", "-Xmx200m")) {
             try (RawPeer peer = RawPeer.greeted(node.port(), "w")) {

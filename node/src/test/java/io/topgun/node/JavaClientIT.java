@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -181,6 +182,7 @@ class JavaClientIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaveEachAdditionOnceWhenTheNodeIsKilledMeanwhile() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir.resolve("1"), "", SMALL);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class LocksIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldKnowAfterItWasKilledWhoHasALock() throws Exception {
         String held;
         try (NodeProcess node = NodeProcess.start(dir, "")) {

@@ -54,6 +54,7 @@ class RestartIT {
 
     /** Sharding would wait for homes of the slots that were asked for, until it logs that its time is over. */
     @Test
+    @Tag("slow")
     void shouldNotWaitForWhatItHasNoReplicaOfWhenItIsStoppedAsItStarts() throws Exception {
         int port = NodeProcess.freePort();
         try (NodeProcess node =
@@ -95,6 +96,7 @@ class RestartIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayInOneSentenceWhatKeepsItFromStarting() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "")) {
             int port = node.port();

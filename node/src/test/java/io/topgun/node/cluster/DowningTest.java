@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DowningTest {
@@ -97,6 +98,7 @@ class DowningTest {
 
     /** Red without {@link Downing}, and red with {@code down-all-when-unstable}. */
     @Test
+    @Tag("slow")
     void shouldKeepHalfOfTheNodesUpWhileTheOthersDieOneAfterAnother() throws InterruptedException {
         try (BareCluster cluster = new BareCluster()) {
             cluster.start(8);

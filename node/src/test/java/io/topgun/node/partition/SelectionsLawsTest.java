@@ -18,6 +18,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /** Who reads a selection, with breaks and without, has its entries as the replica has them, and no others. */
@@ -155,7 +156,13 @@ class SelectionsLawsTest {
                 .ofMaxSize(60);
     }
 
+    @Tag("slow")
     @Property(tries = 3_000)
+    void soItIsWithManyMoreMoments(@ForAll("moments") List<Moment> moments) {
+        clientsHaveWhatIsSelected(moments);
+    }
+
+    @Property(tries = 500)
     void clientsHaveWhatIsSelected(@ForAll("moments") List<Moment> moments) {
         Readers readers = new Readers();
         for (Moment moment : moments) {

@@ -37,6 +37,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Leave;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The strategy under real cluster sharding, on several nodes in one process. */
@@ -193,6 +194,7 @@ class SlotAllocationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepSiblingsApartWhenNodesJoinAndLeave() {
         start();
         await("one node has a replica of each", this::isEven);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TornLogTest {
     private static final int CONFIRMED = 3;
+    /** Of a record of RocksDB's log: checksum, length, type. */
+    private static final int HEADER_BYTES = 7;
 
     @TempDir
     Path dir;
@@ -75,15 +78,30 @@ class TornLogTest {
         void apply(FileChannel log) throws IOException;
     }
 
+    private void assertRecoversWhenCutAt(long length) throws IOException {
+        int whole = (int) lengths.stream().filter(end -> end <= length).count();
+        assertRecovers("cut-" + length, whole, channel -> channel.truncate(length));
+    }
+
+    /** Behind a record, in the header of the next one, behind that header, and a byte before its end. */
     @Test
     void shouldFindAllThatWasConfirmedWhereverTheLogIsCut() throws IOException {
+        for (int n = CONFIRMED; n < lengths.size(); n++) {
+            long start = lengths.get(n - 1);
+            for (long cut : new long[] {start, start + 1, start + HEADER_BYTES, lengths.get(n) - 1}) {
+                assertRecoversWhenCutAt(cut);
+            }
+        }
+        assertRecoversWhenCutAt(lengths.getLast());
+    }
+
+    @Test
+    @Tag("slow")
+    void soItIsAtEveryByte() throws IOException {
         long start = lengths.get(CONFIRMED - 1);
-        long end = lengths.getLast();
-        assertTrue(end > start);
-        for (long cut = start; cut <= end; cut++) {
-            long length = cut;
-            int whole = (int) lengths.stream().filter(l -> l <= length).count();
-            assertRecovers("cut-" + cut, whole, channel -> channel.truncate(length));
+        assertTrue(lengths.getLast() > start);
+        for (long cut = start; cut <= lengths.getLast(); cut++) {
+            assertRecoversWhenCutAt(cut);
         }
     }
 
