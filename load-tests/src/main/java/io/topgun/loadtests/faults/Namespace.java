@@ -8,7 +8,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 
 /** The network namespace of a run, so that addresses are free and what is cut is nobody else's. */
@@ -26,17 +25,11 @@ public final class Namespace {
     /** Runs a main class of this program in a namespace of its own; its exit code, or empty where there can be none or it is there already. */
     public static OptionalInt run(Class<?> main, List<String> args, PrintStream out)
             throws IOException, InterruptedException {
-        return run(main, args, Map.of(), out);
-    }
-
-    /** The same with more variables in its environment. */
-    static OptionalInt run(Class<?> main, List<String> args, Map<String, String> environment, PrintStream out)
-            throws IOException, InterruptedException {
         for (List<String> way : isOwn() ? List.<List<String>>of() : WAYS) {
             List<String> trial = new ArrayList<>(way);
             trial.addAll(List.of("ip", "link", "set", "lo", "up"));
             if (Tool.succeeds(trial.toArray(String[]::new))) {
-                return OptionalInt.of(run(command(way, main, args), environment, out));
+                return OptionalInt.of(run(command(way, main, args), out));
             }
         }
         return OptionalInt.empty();
@@ -53,10 +46,8 @@ public final class Namespace {
         return command;
     }
 
-    private static int run(List<String> command, Map<String, String> environment, PrintStream out)
-            throws IOException, InterruptedException {
+    private static int run(List<String> command, PrintStream out) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().putAll(environment);
         builder.environment().put(MARK, "own");
         Process process = builder.start();
         Thread end = new Thread(process::destroy);

@@ -6,7 +6,6 @@ import io.topgun.loadtests.Main;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,8 +23,6 @@ final class ClusterFaultsIT {
     private static final int KILLS = 1;
     /** Writes a second: at full speed they would take the processors from the nodes that start. */
     private static final int RATE = 500;
-    /** At that rate the better compiler does not pay for itself in the life of a node. */
-    private static final Map<String, String> QUICK_TO_START = Map.of("TOPGUN_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
 
     private final long seed = Long.getLong("topgun.faults.seed", System.nanoTime());
 
@@ -46,7 +43,7 @@ final class ClusterFaultsIT {
                 "" + RATE,
                 "--kills",
                 "" + KILLS);
-        OptionalInt code = Namespace.run(Main.class, args, QUICK_TO_START, System.out);
+        OptionalInt code = Namespace.run(Main.class, args, System.out);
         boolean isSound = code.isPresent()
                 ? code.getAsInt() == 0
                 : new FaultsRun(
