@@ -19,6 +19,7 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'node',
+          tags: [{ name: 'slow', description: 'Left out by ./topgun test, unless with --all.' }],
           include: ['test/node/**/*.test.ts'],
           testTimeout: 60_000,
           hookTimeout: 330_000,

@@ -179,7 +179,7 @@ describe('a client whose node is killed', () => {
   }, 300_000);
 });
 
-describe('clients of nodes that are restarted one after another', () => {
+describe('clients of nodes that are restarted one after another', { tags: 'slow' }, () => {
   it('are told of no error, and have every write on two nodes', async () => {
     const name = freshMap();
     const errors: unknown[] = [];
@@ -202,7 +202,6 @@ describe('clients of nodes that are restarted one after another', () => {
       rounds++;
       for (const { at, map, tags, counters } of writers) {
         const key = `${at}-${rounds}`;
-        // A set of their own for each round: one of thousands of tags takes the processors from the node that starts.
         results.push(map.set(key, rounds).server, tags.add(`${rounds}`, key).server);
         results.push(counters.add('k').server);
       }

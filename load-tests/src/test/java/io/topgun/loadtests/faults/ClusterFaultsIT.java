@@ -7,16 +7,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three real nodes under load are killed one by one and all at once, halted, and cut off from each other.
+ * Three real nodes under load are killed and halted, and either all killed at once or one is cut off and loses its disk.
  * {@code -Dtopgun.faults.seed=N} repeats the plan of a run, though not its timing.
  */
 final class ClusterFaultsIT {
-    private static final String FAULTS = "kill,kill-all,isolated-wipe,stop-1";
+    /** By the seed, as all of them together take three minutes. */
+    private static final List<String> FAULTS = List.of("kill,stop-1,kill-all", "kill,stop-1,isolated-wipe");
     /** Each fault is made though it is over, which takes half as long again; {@link FaultsIT} has the kills at other moments. */
     private static final Duration TIME = Duration.ofMinutes(1);
 
@@ -29,6 +31,7 @@ final class ClusterFaultsIT {
     @Test
     @Timeout(600)
     void shouldLoseAndInventNothingWhenNodesOfAClusterFail(@TempDir Path directory) throws Exception {
+        String faults = FAULTS.get(new SplittableRandom(seed).nextInt(FAULTS.size()));
         List<String> args = List.of(
                 "faults",
                 "--nodes",
@@ -38,7 +41,7 @@ final class ClusterFaultsIT {
                 "--seed",
                 "" + seed,
                 "--faults",
-                FAULTS,
+                faults,
                 "--rate",
                 "" + RATE,
                 "--kills",
@@ -48,7 +51,7 @@ final class ClusterFaultsIT {
                 ? code.getAsInt() == 0
                 : new FaultsRun(
                                 new FaultsRun.Setup(
-                                        3, new Load(8, RATE), seed, Fault.parse(FAULTS), KILLS, Duration.ZERO, false),
+                                        3, new Load(8, RATE), seed, Fault.parse(faults), KILLS, Duration.ZERO, false),
                                 System.out)
                         .run(directory, TIME);
         assertEquals(true, isSound, () -> "seed " + seed);

@@ -138,6 +138,7 @@ class ImportIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnWithTheSameStampsWhenKilled() throws Exception {
         Path file = manyRows();
         Process first = startImport(file, "killed", "id");
