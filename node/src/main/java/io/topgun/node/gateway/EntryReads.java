@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
@@ -14,6 +15,7 @@ import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.Staleness;
 import io.topgun.protocol.Entry;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -127,7 +129,15 @@ public final class EntryReads {
                     .filter(answer -> tags.test(answer.getKey()))
                     .flatMap(answer -> answer.getValue().stream())
                     .filter(entry -> entry.key().equals(key))
+                    .sorted(Comparator.comparingLong(entry -> foldedMs(entry.cell())))
                     .reduce((a, b) -> new Entry(a.map(), key, together(a.cell(), b.cell())));
+        }
+
+        /** Shares have to meet each other before they are folded. */
+        private static long foldedMs(Cell cell) {
+            return cell instanceof CounterCell counter
+                    ? counter.folded().map(CounterCell.Folded::ms).orElse(-1L)
+                    : -1;
         }
 
         /** What two replicas will both have once each has heard of the other. */

@@ -122,12 +122,13 @@ class EntryReadsTest {
     /** One has folded its shares before the other one's reached it. */
     @Test
     void shouldCountAShareThatAFoldedPartLacks() throws Exception {
-        CounterCell both = CounterCell.share(Stamp.of(3, 0, "a"), 10, 0);
-        Cell folded = both.pruned(3 + CounterCell.SHARE_MS).orElseThrow();
-        Node lacking = Node.live(new Entry("m", "k", folded));
-        Node whole = Node.live(new Entry("m", "k", both.merge(CounterCell.share(Stamp.of(2, 0, "b"), 1, 0))));
-        for (Optional<List<Entry>> read : List.of(read(lacking, whole), read(whole, lacking))) {
-            assertEquals(11, ((CounterCell) read.orElseThrow().getFirst().cell()).value());
+        CounterCell shared = CounterCell.share(Stamp.of(3, 0, "a"), 10, 0);
+        Node folded = Node.live(
+                new Entry("m", "k", shared.pruned(3 + CounterCell.SHARE_MS).orElseThrow()));
+        Node one = Node.live(new Entry("m", "k", shared.merge(CounterCell.share(Stamp.of(2, 0, "b"), 1, 0))));
+        Node five = Node.live(new Entry("m", "k", shared.merge(CounterCell.share(Stamp.of(2, 0, "c"), 5, 0))));
+        for (var read : List.of(read(folded, one, five), read(one, folded, five), read(one, five, folded))) {
+            assertEquals(16, ((CounterCell) read.orElseThrow().getFirst().cell()).value());
         }
     }
 
