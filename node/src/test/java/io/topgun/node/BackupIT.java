@@ -56,7 +56,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldHaveAllThatWasAcknowledgedBeforeInANodeThatStartsFromACopy() throws Exception {
         Path copy = Files.createDirectory(dir.resolve("copy"));
         try (NodeProcess node = NodeProcess.start(dir.resolve("data"), "");
@@ -154,7 +153,7 @@ class BackupIT {
                 assertEquals(urls, asked);
             }
             third.kill();
-            backUp(1, "--url", url(second), "--all");
+            assertTrue(backUp(1, "--url", url(second), "--all").contains("no answer from " + url(third)));
         }
         int port = NodeProcess.freePort();
         String all = two + "pekko.cluster.min-nr-of-members = 3\n" + seed("127.0.0.1:" + port);
@@ -162,9 +161,11 @@ class BackupIT {
                 NodeProcess second = NodeProcess.start(copies.get(1), all);
                 NodeProcess third = NodeProcess.start(copies.get(2), all)) {
             for (NodeProcess node : List.of(first, second, third)) {
-                await().atMost(PATIENCE)
+                // The first answer counts; for a moment when a replica has moved a node takes no new connection.
+                var lost = await().atMost(PATIENCE)
                         .ignoreExceptionsInstanceOf(IOException.class)
-                        .untilAsserted(() -> assertEquals(List.of(), SteadyWriter.lost(node.port(), "steady", before)));
+                        .until(() -> SteadyWriter.lost(node.port(), "steady", before), answer -> true);
+                assertEquals(List.of(), lost);
             }
         }
     }

@@ -196,6 +196,9 @@ class GatewayIT {
                 // That client was told of the others, and goes on at one of them.
                 assertEquals(Level.REPLICATED, numbers.set("late", 2).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
                 assertEquals(Optional.of(1), numbers.fetch("early").get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                first.terminate();
+                assertEquals(128 + 15, first.exitCode(60), first.output());
+                assertTrue(first.output().contains("has handed over all"), first.output());
             }
         }
     }
