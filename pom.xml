@@ -66,6 +66,8 @@
       --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Xshare:auto</test.jvm>
     <!-- Tests with this tag run in ./topgun test with its flag for all, which sets it to none. -->
     <excludedGroups>slow</excludedGroups>
+    <!-- For all the tests that one JVM runs. -->
+    <test.seconds>600</test.seconds>
     <!-- Where a started node is found by the tests that run a real process. -->
     <topgun.root>${maven.multiModuleProjectDirectory}</topgun.root>
   </properties>
@@ -311,7 +313,7 @@
           <configuration>
             <argLine>${test.jvm}</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>jqwik.database = target/jqwik-database</configurationParameters>
@@ -328,7 +330,7 @@
           <configuration>
             <argLine>${test.jvm}</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>jqwik.database = target/jqwik-database</configurationParameters>

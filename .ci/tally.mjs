@@ -12,8 +12,13 @@ function add(total, failed, skipped) {
 for (const file of process.argv.slice(2)) {
   const text = readFileSync(file, 'utf8');
   if (file.endsWith('.json')) {
-    const { numTotalTests, numFailedTests, numPassedTests } = JSON.parse(text);
-    add(numTotalTests, numFailedTests, numTotalTests - numFailedTests - numPassedTests);
+    const { numTotalTests, numFailedTests, numPassedTests, testResults } = JSON.parse(text);
+    // As with JUnit's tags: a slow one that was not asked for is not skipped, it is not there.
+    const leftOut = testResults
+      .flatMap((file) => file.assertionResults)
+      .filter((test) => test.status === 'skipped' && test.tags?.includes('slow'));
+    const total = numTotalTests - leftOut.length;
+    add(total, numFailedTests, total - numFailedTests - numPassedTests);
   } else {
     const [suite] = text.match(/<testsuite [^>]*>/);
     const count = (name) => Number(suite.match(` ${name}="(\\d+)"`)[1]);

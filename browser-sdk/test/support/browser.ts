@@ -15,7 +15,9 @@ const FLAGS = [
   '--disable-sync',
   '--no-first-run',
   // Else each new context renders two pages for its address bar, and takes twice the processor time.
-  '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess',
+  '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess' +
+    // The flag takes the place of Playwright's: of that, what would hold clicks back or ask the network.
+    ',PaintHolding,HttpsUpgrades,Translate,MediaRouter,OptimizationHints,NetworkTimeServiceQuerying',
 ];
 
 /**

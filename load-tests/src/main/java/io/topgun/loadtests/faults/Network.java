@@ -62,7 +62,7 @@ final class Network {
                 Files.writeString(CONGESTION_CONTROL, "reno");
             }
         } catch (IOException e) {
-            // Read only, as in a container: the machine's own stays.
+            System.err.println("TCP keeps this machine's congestion control: " + e);
         }
     }
 

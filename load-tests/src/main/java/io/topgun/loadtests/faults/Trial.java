@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 /** A grid with its clients from empty disks on, and what is found wrong with it after each fault. */
 final class Trial implements AutoCloseable {
     private static final Duration HEALED_WITHIN = Duration.ofSeconds(10);
-    /** Until then what a node lacks may be on its way. Less than the 30 s in which comparisons would make up for what shipping loses. */
+    /** Until then what a node lacks may be on its way. Not much longer: every 30 s a comparison makes up for what shipping loses. */
     private static final Duration HEALED_AT_LAST = Duration.ofSeconds(25);
 
     private static final int FIRST_SNAPSHOT_AFTER = 100;

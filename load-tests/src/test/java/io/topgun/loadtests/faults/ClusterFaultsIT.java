@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,8 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dtopgun.faults.seed=N} repeats the plan of a run, though not its timing.
  */
 final class ClusterFaultsIT {
-    /** By the seed, as all of them together take three minutes. */
-    private static final List<String> FAULTS = List.of("kill,stop-1,kill-all", "kill,stop-1,isolated-wipe");
+    private static final String QUICK = "kill,stop-1";
+    /** Finds who acknowledges before it persists. */
+    private static final String KILL_ALL = QUICK + ",kill-all";
+    /** Finds who tells {@code REPLICATED} alone; needs a namespace. */
+    private static final String WIPE = QUICK + ",isolated-wipe";
+
     /** Each fault is made though it is over, which takes half as long again; {@link FaultsIT} has the kills at other moments. */
     private static final Duration TIME = Duration.ofMinutes(1);
 
@@ -28,10 +33,21 @@ final class ClusterFaultsIT {
 
     private final long seed = Long.getLong("topgun.faults.seed", System.nanoTime());
 
+    /** Both together take three minutes. */
     @Test
     @Timeout(600)
     void shouldLoseAndInventNothingWhenNodesOfAClusterFail(@TempDir Path directory) throws Exception {
-        String faults = FAULTS.get(new SplittableRandom(seed).nextInt(FAULTS.size()));
+        assertSound(new SplittableRandom(seed).nextBoolean() ? KILL_ALL : WIPE, directory);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(600)
+    void soItIsWithTheOtherFault(@TempDir Path directory) throws Exception {
+        assertSound(new SplittableRandom(seed).nextBoolean() ? WIPE : KILL_ALL, directory);
+    }
+
+    private void assertSound(String faults, Path directory) throws Exception {
         List<String> args = List.of(
                 "faults",
                 "--nodes",
@@ -51,7 +67,7 @@ final class ClusterFaultsIT {
                 ? code.getAsInt() == 0
                 : new FaultsRun(
                                 new FaultsRun.Setup(
-                                        3, new Load(8, RATE), seed, Fault.parse(faults), KILLS, Duration.ZERO, false),
+                                        3, new Load(8, RATE), seed, Fault.parse(KILL_ALL), KILLS, Duration.ZERO, false),
                                 System.out)
                         .run(directory, TIME);
         assertEquals(true, isSound, () -> "seed " + seed);
