@@ -65,7 +65,7 @@ public enum Fault {
     RESETS(3),
     /** The links between one and the others carry less than is written. */
     NARROW(3),
-    /** One is halted again and again, for long enough to be missed and too short to be given up. */
+    /** One is halted again and again, for long enough to be missed; it is given up only if it is not heard in between. */
     FLAPPING(3),
     /** It is away while the others take 100,000 changes that it reads afterwards. */
     BEHIND(3),

@@ -251,12 +251,20 @@ final class Victim implements AutoCloseable {
     }
 
     void whileHalted(Meanwhile meanwhile) throws InterruptedException {
-        String halted = Long.toString(pid());
-        Tool.run("kill", "-STOP", halted);
+        long halted = pid();
+        signal("-STOP", halted);
         try {
             meanwhile.run();
         } finally {
-            Tool.run("kill", "-CONT", halted);
+            signal("-CONT", halted);
+        }
+    }
+
+    /** One that an earlier halt had the others give up may end at any moment. */
+    private static void signal(String name, long pid) throws InterruptedException {
+        if (!Tool.succeeds("kill", name, Long.toString(pid))
+                && ProcessHandle.of(pid).isPresent()) {
+            throw new IllegalStateException("Failed: kill " + name + " " + pid);
         }
     }
 
