@@ -3,6 +3,7 @@ package io.topgun.loadtests;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.topgun.crdt.Partitions;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,13 +17,20 @@ import java.util.stream.IntStream;
  *
  * @param members nodes that it reaches and that stay
  * @param asked its own address
+ * @param storeId its own store
  * @param hasFault whether it takes no writes
  * @param live the partitions that each node which it reaches has live, by its address
  * @param mostHeld the most replicas that one of them has live
  * @param leastHeld the least
  */
 public record Status(
-        int members, String asked, boolean hasFault, Map<String, BitSet> live, int mostHeld, int leastHeld) {
+        int members,
+        String asked,
+        long storeId,
+        boolean hasFault,
+        Map<String, BitSet> live,
+        int mostHeld,
+        int leastHeld) {
     /** Of a partition, where there are as many nodes. */
     public static final int REPLICAS = 3;
 
@@ -77,10 +85,14 @@ public record Status(
             }
         }
         String asked = status.path("asked").asText();
-        boolean hasFault = nodes.stream()
-                .anyMatch(node -> node.path("address").asText().equals(asked)
-                        && !node.path("fault").asText().isEmpty());
-        return new Status(members, asked, hasFault, live(nodes, status.path("partitions")), mostHeld, leastHeld);
+        JsonNode own = nodes.stream()
+                .filter(node -> node.path("address").asText().equals(asked))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
+        long storeId = Long.parseUnsignedLong(own.path("storeId").asText("0"), 16);
+        boolean hasFault = !own.path("fault").asText().isEmpty();
+        return new Status(
+                members, asked, storeId, hasFault, live(nodes, status.path("partitions")), mostHeld, leastHeld);
     }
 
     private static Map<String, BitSet> live(List<JsonNode> nodes, JsonNode partitions) {

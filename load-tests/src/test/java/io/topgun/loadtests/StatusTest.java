@@ -17,8 +17,8 @@ class StatusTest {
 
     @Test
     void shouldBelieveANodeOfItselfAndOthersOfOneThatIsSilent() {
-        Status stale = new Status(3, "a", false, Map.of("a", from(0), "b", from(0), "c", from(0)), 0, 0);
-        Status own = new Status(3, "b", false, Map.of("a", from(0), "b", from(1)), 0, 0);
+        Status stale = new Status(3, "a", 1, false, Map.of("a", from(0), "b", from(0), "c", from(0)), 0, 0);
+        Status own = new Status(3, "b", 2, false, Map.of("a", from(0), "b", from(1)), 0, 0);
         assertEquals(3, Status.leastLive(List.of(stale)));
         assertEquals(2, Status.leastLive(List.of(own, stale)));
     }

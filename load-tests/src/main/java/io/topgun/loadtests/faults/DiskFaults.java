@@ -42,6 +42,8 @@ final class DiskFaults {
     /** Nobody tells the node that its disk is an older one. */
     void revert(Victim node, Schedule.Step step) throws IOException, InterruptedException {
         Path snapshot = node.data().resolveSibling("snapshot");
+        long storeId = grid.storeId(node);
+        clients.watchers().forEach(watcher -> watcher.holdings().putBack(storeId));
         node.whileHalted(() -> Tool.run("cp", "-a", node.data().toString(), snapshot.toString()));
         hold(step.holdMs());
         node.kill();

@@ -204,6 +204,13 @@ final class Grid implements AutoCloseable {
                 / even));
     }
 
+    /** The store of a node that runs. */
+    long storeId(Victim node) throws InterruptedException {
+        return status(node)
+                .orElseThrow(() -> new IllegalStateException(node + " tells no status"))
+                .storeId();
+    }
+
     private static Optional<Status> status(Victim node) throws InterruptedException {
         return get(node, "/status?format=json").map(Status::of);
     }

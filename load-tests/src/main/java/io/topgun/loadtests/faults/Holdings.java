@@ -8,8 +8,10 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Position;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What a watcher holds: cells, positions, and what it found wrong. For its own thread and for those who check it. */
 final class Holdings {
@@ -21,6 +23,7 @@ final class Holdings {
     private final Map<Observation.Slice, Map<String, Cell>> cells = new HashMap<>();
     private final Map<Integer, Position> positions = new HashMap<>();
     private final Map<Log, Position> greatest = new HashMap<>();
+    private final Set<Long> putBack = new HashSet<>();
     private final List<String> faults = new ArrayList<>();
     private long reads;
     private long repairs;
@@ -88,9 +91,19 @@ final class Holdings {
             fault("position: partition " + partition + " went from " + before + " to " + now);
         }
         Position last = greatest.put(new Log(partition, now.storeId()), now);
-        if (last != null && (now.seq() < last.seq() || now.incarnation() < last.incarnation())) {
+        if (last != null && isBack(last, now)) {
             fault("position: partition " + partition + " went from " + last + " to " + now);
         }
+    }
+
+    private boolean isBack(Position last, Position now) {
+        boolean mayHaveLost = putBack.contains(now.storeId()) && now.incarnation() > last.incarnation();
+        return now.incarnation() < last.incarnation() || (now.seq() < last.seq() && !mayHaveLost);
+    }
+
+    /** A store is put back to an earlier state: its later incarnations may lack changes that were told. */
+    synchronized void putBack(long storeId) {
+        putBack.add(storeId);
     }
 
     /** Where to resume. */
