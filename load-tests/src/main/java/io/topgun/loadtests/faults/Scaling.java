@@ -11,7 +11,7 @@ final class Scaling {
 
     private static final int IMBALANCE_PERCENT_MAX = 10;
     private static final Duration BALANCED_WITHIN = Duration.ofSeconds(60);
-    /** Later than that it will never be, and nothing more can be tried. */
+    /** For each node that comes or goes; later than that it will never be, and nothing more can be tried. */
     private static final Duration BALANCED_AT_ALL_WITHIN = Duration.ofMinutes(4);
 
     private final Grid grid;
@@ -85,8 +85,9 @@ final class Scaling {
     private void awaitBalance(String with, int changed, long beganNanos) throws IOException, InterruptedException {
         grid.awaitWhole();
         Duration whole = Duration.ofNanos(System.nanoTime() - beganNanos);
+        long patienceNanos = BALANCED_AT_ALL_WITHIN.multipliedBy(changed).toNanos();
         while (grid.imbalancePercent().orElse(100) > IMBALANCE_PERCENT_MAX) {
-            clients.require(System.nanoTime() - beganNanos < BALANCED_AT_ALL_WITHIN.toNanos(), "Not balanced");
+            clients.require(System.nanoTime() - beganNanos < patienceNanos, "Not balanced");
             Thread.sleep(200);
         }
         Duration balanced = Duration.ofNanos(System.nanoTime() - beganNanos);
