@@ -135,7 +135,7 @@ public final class Readiness {
         return CompletableFuture.runAsync(() -> othersStay = othersStay(before, directory.view()), HEARD)
                 .thenCompose(
                         heard -> whileCopied(when(view -> neededFor(view).isEmpty()), timeoutMs, LEAVE_TIMEOUTS_MAX))
-                .thenAccept(Readiness::warn);
+                .thenAccept(this::warn);
     }
 
     /** Waits for a time, and again if the others get on; whether this node is dispensable then. */
@@ -191,9 +191,11 @@ public final class Readiness {
                 .thenApply(OptionalInt::of);
     }
 
-    private static void warn(boolean isDispensable) {
+    private void warn(boolean isDispensable) {
         if (!isDispensable) {
-            LOG.warn("This node goes before two others have all that it has");
+            LOG.warn(
+                    "This node goes before two others have all that it has: partitions {}",
+                    ClusterStatus.ranges(neededFor(directory.view())));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,26 +121,30 @@ final class Placement {
         Set<Integer> touched = new HashSet<>();
         moving.forEach(slot -> touched.add(slot.partition()));
         Map<Slot, String> moves = new HashMap<>();
-        for (Map.Entry<String, Set<Slot>> from : held.entrySet()) {
-            int needed = Math.max(above, share.need(sizes.getOrDefault(from.getKey(), 0) - 1));
-            if (sizes.values().stream().noneMatch(size -> share.need(size) > needed)) {
-                continue; // as it is nearly always, and this is asked every second
+        Set<String> givers = new HashSet<>(held.keySet());
+        Map<String, Iterator<Slot>> offers = new HashMap<>();
+        while (!givers.isEmpty() && moving.size() + moves.size() < movesMax) {
+            // Always the fullest: one after the other, the last would be left with too many, for those before it.
+            String from = Collections.max(givers, Comparator.comparingInt(node -> sizes.getOrDefault(node, 0)));
+            int need = Math.max(above, share.need(sizes.getOrDefault(from, 0) - 1));
+            if (sizes.values().stream().noneMatch(size -> share.need(size) > need)) {
+                break; // as it is nearly always, and this is asked every second
             }
-            for (Slot slot : byRank(from.getKey(), from.getValue())) {
-                if (moving.size() + moves.size() >= movesMax) {
-                    return moves;
-                }
-                if (touched.contains(slot.partition()) || !allLive.test(slot.partition())) {
-                    continue;
-                }
-                int need = Math.max(above, share.need(sizes.getOrDefault(from.getKey(), 0) - 1));
-                Optional<String> to = home(slot.partition(), held, sizes, share, need);
-                if (to.isPresent()) {
-                    moves.put(slot, to.get());
+            Iterator<Slot> offer = offers.computeIfAbsent(
+                    from,
+                    node -> byRank(node, held.getOrDefault(node, Set.of())).iterator());
+            if (!offer.hasNext()) {
+                givers.remove(from);
+                continue;
+            }
+            Slot slot = offer.next();
+            if (!touched.contains(slot.partition()) && allLive.test(slot.partition())) {
+                home(slot.partition(), held, sizes, share, need).ifPresent(to -> {
+                    moves.put(slot, to);
                     touched.add(slot.partition());
-                    sizes.merge(from.getKey(), -1, Integer::sum);
-                    sizes.merge(to.get(), 1, Integer::sum);
-                }
+                    sizes.merge(from, -1, Integer::sum);
+                    sizes.merge(to, 1, Integer::sum);
+                });
             }
         }
         return moves;

@@ -1,8 +1,10 @@
 package io.topgun.node.placement;
 
+import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,9 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.sharding.ShardCoordinator;
+import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.dispatch.Futures;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
@@ -55,6 +59,7 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
     public Future<ActorRef> allocateShard(
             ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
         Slot slot = Slot.of(shardId);
+        Optional<String> plan = Optional.ofNullable(planned.remove(slot));
         ClusterView now = view.get();
         // What was asked for on behalf of a node that has left since is asked for 20 times a second, until one comes.
         if (now.nodes().stream()
@@ -68,11 +73,14 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
                 .forEach(node -> copies.put(node.id().address(), node.replicas().of(slot.partition())));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
         boolean isAsked = current.containsKey(requester) || isMissing.test(slot.partition());
-        Optional<String> home = Optional.ofNullable(planned.remove(slot))
-                .filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held))
+        Optional<String> home = plan.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held))
                 .or(() -> isAsked ? placement.home(slot, held, copies) : Optional.empty());
         for (ActorRef region : current.keySet()) {
             if (home.filter(node(region)::equals).isPresent()) {
+                if (!current.containsKey(requester)) {
+                    // No message waits for it, and while slots move the keeper takes seconds to learn that it is empty.
+                    region.tell(new ShardRegion.StartEntity(shardId), ActorRef.noSender());
+                }
                 return Futures.successful(region);
             }
         }
@@ -89,20 +97,52 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
         Set<Slot> moving = new HashSet<>();
         inProgress.forEach(id -> moving.add(SLOTS.computeIfAbsent(id, Slot::of)));
         ClusterView now = view.get();
-        IntPredicate allLive = partition -> isSettled(now, partition, replicationFactor);
-        int movesMax = MOVES_MAX - ClusterView.partitions(partition -> !allLive.test(partition));
         Map<String, Set<Slot>> held = held(current, now);
-        Set<Slot> going = placement.surplus(held, moving, allLive, movesMax);
-        planned.keySet().removeAll(going);
+        BitSet untold = untold(held, now);
+        IntPredicate allLive = partition -> !untold.get(partition) && isSettled(now, partition, replicationFactor);
+        // One that is handed off lacks a replica some time before sharding is done with it, and counts once.
+        Set<Integer> handedOff = moving.stream().map(Slot::partition).collect(Collectors.toSet());
+        int movesMax = MOVES_MAX
+                - ClusterView.partitions(partition -> !allLive.test(partition) && !handedOff.contains(partition));
+        planned.keySet().removeIf(slot -> !moving.contains(slot) && allLive.test(slot.partition())); // came to nothing
+        Map<String, Set<Slot>> then = afterwards(held, moving);
+        Set<Slot> going = placement.surplus(then, moving, allLive, movesMax);
         if (going.isEmpty()) {
             // What is still to be read on a disk gets a slot there, and needs no other one that moves there.
             IntPredicate isAtRest =
                     partition -> allLive.test(partition) && now.count(partition, ReplicaState.STORED::equals) == 0;
-            Map<Slot, String> moves = placement.moves(held, moving, isAtRest, movesMax);
+            Map<Slot, String> moves = placement.moves(then, moving, isAtRest, movesMax);
             planned.putAll(moves);
             going = moves.keySet();
         }
         return Futures.successful(going.stream().map(Slot::id).collect(Collectors.toSet()));
+    }
+
+    /**
+     * The partitions that nodes say they run elsewhere than sharding has their slots. News take a moment, in which a replica that has
+     * gone still counts as live, and a second one would be moved.
+     */
+    private static BitSet untold(Map<String, Set<Slot>> held, ClusterView now) {
+        BitSet untold = new BitSet();
+        for (NodeInfo node : now.nodes()) {
+            if (!node.isLeaving()) {
+                BitSet placed = new BitSet();
+                held.getOrDefault(node.id().address(), Set.of()).forEach(slot -> placed.set(slot.partition()));
+                IntStream.range(0, Partitions.COUNT)
+                        .filter(partition -> node.replicas().of(partition).isRunning() && !placed.get(partition))
+                        .forEach(untold::set);
+            }
+        }
+        return untold;
+    }
+
+    /** What the nodes hold once all has arrived that is on its way: by what they hold now they would give too much, and get it back. */
+    private Map<String, Set<Slot>> afterwards(Map<String, Set<Slot>> held, Set<Slot> moving) {
+        Map<String, Set<Slot>> then = new HashMap<>();
+        held.forEach((node, slots) -> then.put(node, new HashSet<>(slots)));
+        then.values().forEach(slots -> slots.removeIf(slot -> moving.contains(slot) || planned.containsKey(slot)));
+        planned.forEach((slot, node) -> Optional.ofNullable(then.get(node)).ifPresent(slots -> slots.add(slot)));
+        return then;
     }
 
     /** What the nodes hold that stay: one that is about to go takes nothing, and what it has has to be elsewhere first. */

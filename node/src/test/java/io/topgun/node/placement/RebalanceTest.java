@@ -1,0 +1,146 @@
+package io.topgun.node.placement;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.topgun.crdt.Partitions;
+import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
+import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.Replicas;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import scala.collection.immutable.IndexedSeq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** The strategy asked as a coordinator asks it, step by step, when a fourth node has joined three. */
+class RebalanceTest {
+    private static final String FOURTH = SeenNodes.address(4);
+
+    @AutoClose
+    private static final Regions REGIONS = new Regions();
+
+    private final TestProbe<Object> fourth = REGIONS.kit.createTestProbe();
+    private final Map<ActorRef, Set<String>> homes = new HashMap<>();
+    private final TreeSet<String> inProgress = new TreeSet<>();
+    private final List<NodeInfo> told = new ArrayList<>();
+    private final SlotAllocation strategy = new SlotAllocation(
+            AddressFromURIString.parse(FOURTH),
+            3,
+            () -> new ClusterView(new NodeId(FOURTH, 1), told),
+            partition -> false);
+
+    @BeforeEach
+    void join() {
+        for (int i = 0; i < 3 * Partitions.COUNT; i++) {
+            homes.computeIfAbsent(REGIONS.of(1 + i % 3), none -> new HashSet<>())
+                    .add(new Slot(i / 3, i % 3).id());
+        }
+        homes.put(Adapter.toClassic(fourth.ref()), new HashSet<>());
+        tell();
+    }
+
+    /** Each node is heard to have live what it has slots of. */
+    private void tell() {
+        told.clear();
+        homes.forEach((region, slots) -> {
+            Replicas replicas = Replicas.NONE;
+            for (String slot : slots) {
+                replicas = replicas.with(Slot.of(slot).partition(), ReplicaState.LIVE);
+            }
+            String address = region.path().address().hasLocalScope()
+                    ? FOURTH
+                    : region.path().address().toString();
+            told.add(new NodeInfo(new NodeId(address, 1), 1, 1, "", true, false, replicas));
+        });
+    }
+
+    private Map<ActorRef, IndexedSeq<String>> current() {
+        Map<ActorRef, IndexedSeq<String>> current = new HashMap<>();
+        homes.forEach((region, slots) ->
+                current.put(region, CollectionConverters.asScala(slots).toIndexedSeq()));
+        return current;
+    }
+
+    private Set<String> rebalance() {
+        Set<String> going =
+                strategy.rebalance(current(), inProgress).value().get().get();
+        inProgress.addAll(going);
+        return going;
+    }
+
+    private void deallocate(String slot) {
+        inProgress.remove(slot);
+        homes.values().forEach(slots -> slots.remove(slot));
+    }
+
+    private void allocate(String slot) {
+        ActorRef home = strategy.allocateShard(REGIONS.system.deadLetters(), slot, current())
+                .value()
+                .get()
+                .get();
+        homes.getOrDefault(home, Set.of()).add(slot);
+    }
+
+    @Test
+    void shouldMoveNoSiblingWhenASlotHasGoneAndItsNodeHasNotToldSoYet() {
+        Set<Integer> lacking = new HashSet<>();
+        for (int round = 0; round < 10; round++) {
+            for (String slot : rebalance()) {
+                assertFalse(lacking.contains(Slot.of(slot).partition()), slot + " is the second that goes");
+                lacking.add(Slot.of(slot).partition());
+                deallocate(slot);
+            }
+        }
+        assertEquals(32, lacking.size());
+    }
+
+    @Test
+    void shouldMoveNoMoreThanTheNewNodeNeedsWhenAskedWhileSlotsAreOnTheirWay() {
+        assertEquals(203, movesUntilRest());
+        assertEquals(List.of(203, 203, 203, 204), sizes());
+        homes.put(REGIONS.of(5), new HashSet<>());
+        tell();
+        assertEquals(162, movesUntilRest());
+        assertEquals(List.of(162, 162, 163, 163, 163), sizes());
+    }
+
+    private List<Integer> sizes() {
+        return homes.values().stream().map(Set::size).sorted().toList();
+    }
+
+    private int movesUntilRest() {
+        int moves = 0;
+        for (rebalance(); !inProgress.isEmpty() && moves < 1_000; rebalance()) {
+            for (String slot : inProgress.stream().limit(5).toList()) {
+                deallocate(slot);
+                allocate(slot);
+                moves++;
+            }
+            tell();
+        }
+        return moves;
+    }
+
+    @Test
+    void shouldStartTheReplicaWhenItsSlotHasMoved() {
+        String slot = rebalance().iterator().next();
+        deallocate(slot);
+        allocate(slot);
+        fourth.expectMessage(new ShardRegion.StartEntity(slot));
+    }
+}
