@@ -103,7 +103,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
      * @param clock the node's, compared with those of the others
      * @param nowMs a clock that only runs forward
      * @param grace how long subscribers wait for a partition that has no source
-     * @param board where the sources are put up
+     * @param board told how many partitions have a source
      */
     public record Ports(
             Directory directory,
@@ -127,7 +127,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private final Gathering gathering = new Gathering();
     private final Map<Store, Integer> refs = new HashMap<>();
     private final Map<Integer, Object> readHere = new HashMap<>();
-    private final Map<Integer, Long> lostSinceMs = new HashMap<>();
+    private final Gaps gaps;
     private final Uplinks uplinks;
     private final Downlinks downlinks;
     private final NodeId self;
@@ -160,6 +160,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         ActorRef<Command> me = context.getSelf();
         view = ports.directory().view();
         self = view.self();
+        gaps = new Gaps(ports.grace(), ports.nowMs());
         uplinks = new Uplinks(self, me, ports.hubs(), ports.peers());
         downlinks = new Downlinks(self, ports.peers(), ports.clock());
         NodeInfo own = view.own();
@@ -298,8 +299,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         }
         downlinks.forgetTheSilent(nowMs);
         ports.selections().retain(name -> interests.maps().contains(name) || downlinks.haveOf(name));
-        long longAgoMs = nowMs - ports.grace().toMillis();
-        if (lostSinceMs.values().stream().anyMatch(sinceMs -> sinceMs <= longAgoMs)) {
+        if (gaps.isAnyOverdue()) {
             interests.all().forEach(Subscriber::onLost);
         }
     }
@@ -379,19 +379,12 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     }
 
     private void switchTo(Map<Integer, Optional<Source>> changed) {
-        if (changed.isEmpty()) {
-            return;
+        if (!changed.isEmpty()) {
+            changed.forEach(gaps::switched);
+            flush(); // in one order with the changes
+            table = table.with(changed);
+            interests.all().forEach(subscriber -> subscriber.onSources(table));
         }
-        changed.forEach((partition, source) -> {
-            if (source.isPresent()) {
-                lostSinceMs.remove(partition);
-            } else {
-                lostSinceMs.put(partition, ports.nowMs().getAsLong());
-            }
-        });
-        flush(); // in one order with the changes
-        table = table.with(changed);
-        ports.board().put(table);
-        interests.all().forEach(subscriber -> subscriber.onSources(table));
+        ports.board().put(table, gaps.closing(view));
     }
 }

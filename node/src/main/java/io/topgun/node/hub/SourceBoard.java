@@ -5,30 +5,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Where the hub puts its sources up for those on the node who do not subscribe. */
+/** Where the hub tells those on the node who do not subscribe whether all partitions can be read. */
 public final class SourceBoard {
     private final CompletableFuture<Void> whole = new CompletableFuture<>();
-    private volatile SourceTable table = SourceTable.NONE;
+    private volatile int served;
 
-    void put(SourceTable now) {
-        table = now;
+    /** @param closing how many partitions are between two sources: a session can wait for these */
+    void put(SourceTable now, int closing) {
+        served = now.readable() + closing;
         if (now.isWhole()) {
             whole.complete(null);
         }
     }
 
-    /** The sources of now. */
-    public SourceTable now() {
-        return table;
-    }
-
-    /** Why a new session would not be taken, in words; empty if it is. So too for a moment when a partition has moved elsewhere. */
+    /** Why a new session would not be taken, in words; empty if it is. */
     public Optional<String> whyNotWhole() {
-        SourceTable now = table;
-        return now.isWhole()
+        int now = served;
+        return now == Partitions.COUNT
                 ? Optional.empty()
-                : Optional.of(
-                        now.readable() + " of " + Partitions.COUNT + " partitions can be read by way of this node");
+                : Optional.of(now + " of " + Partitions.COUNT + " partitions can be read by way of this node");
     }
 
     /** Whether every partition could be read once. */

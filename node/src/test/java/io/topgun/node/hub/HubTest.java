@@ -125,7 +125,7 @@ class HubTest {
     }
 
     @Test
-    void shouldSayThatItIsNotWholeWhenAPartitionHasMovedUntilItsNodeHasPromisedToForward() {
+    void shouldTakeSessionsWhenAPartitionMovesUnlessItStaysWithoutASource() {
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             a.hold(partition);
         }
@@ -135,11 +135,17 @@ class HubTest {
         hubs.losing = true;
         a.letGo(3);
         hubs.settle();
+        assertEquals(Optional.empty(), a.board.whyNotWhole());
+        hubs.nowMs += Hubs.GRACE_MS;
+        a.run(new Hub.Tick());
         assertEquals(Optional.of("270 of 271 partitions can be read by way of this node"), a.board.whyNotWhole());
         hubs.losing = false;
         a.run(new Hub.Tick());
         hubs.settle();
         assertEquals(Optional.empty(), a.board.whyNotWhole());
+        a.letGo(4);
+        hubs.settle();
+        assertTrue(a.board.whyNotWhole().isPresent(), "at once where nobody has it");
     }
 
     @Test
