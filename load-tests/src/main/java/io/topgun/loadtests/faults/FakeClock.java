@@ -13,8 +13,11 @@ import java.util.stream.Stream;
 final class FakeClock {
     private final Path directory;
     private final Path offset;
+    private final boolean isUsed;
 
-    FakeClock(Path directory) throws IOException {
+    /** @param isUsed if not, the library is left out: with it all threads of a process take one lock to read any clock */
+    FakeClock(Path directory, boolean isUsed) throws IOException {
+        this.isUsed = isUsed;
         this.directory = directory;
         this.offset = directory.resolve("clock-offset");
         set(0);
@@ -39,9 +42,10 @@ final class FakeClock {
         }
     }
 
-    /** For the process; nothing where the library is missing. */
+    /** For the process; nothing where the library is missing or not used. */
     Map<String, String> environment() {
         return library()
+                .filter(library -> isUsed)
                 .map(library -> Map.of(
                         "LD_PRELOAD", library.toString(),
                         "FAKETIME_TIMESTAMP_FILE", offset.toString(),

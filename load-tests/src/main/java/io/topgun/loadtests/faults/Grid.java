@@ -26,13 +26,15 @@ final class Grid implements AutoCloseable {
 
     private final Path directory;
     private final Load load;
+    private final boolean isClockSet;
     private final List<Victim> nodes = new CopyOnWriteArrayList<>();
     private List<Victim> leaving = List.of();
 
     /** So many nodes, not yet started: the first founds the cluster, the others join it. */
-    Grid(Path directory, int count, Load load) throws IOException {
+    Grid(Path directory, int count, Load load, boolean isClockSet) throws IOException {
         this.directory = directory;
         this.load = load;
+        this.isClockSet = isClockSet;
         for (int i = 0; i < count; i++) {
             add();
         }
@@ -42,7 +44,7 @@ final class Grid implements AutoCloseable {
     Victim add() throws IOException {
         int number = nodes.size() + 1;
         List<String> join = nodes.stream().map(Victim::seed).toList();
-        Victim node = new Victim(directory.resolve("node" + number), number, join, load);
+        Victim node = new Victim(directory.resolve("node" + number), number, join, load, isClockSet);
         nodes.add(node);
         return node;
     }

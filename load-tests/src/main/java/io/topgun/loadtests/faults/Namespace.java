@@ -39,6 +39,8 @@ public final class Namespace {
         List<String> command = new ArrayList<>(way);
         command.addAll(List.of("sh", "-c", "ip link set lo up && exec \"$@\"", "sh"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // The better compiler took three fifths of this process, from processors that the nodes need.
+        command.add("-XX:TieredStopAtLevel=1");
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.add("-Dtopgun.root=" + NodeProcess.root().toAbsolutePath());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));

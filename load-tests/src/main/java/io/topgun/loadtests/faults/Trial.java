@@ -48,10 +48,11 @@ final class Trial implements AutoCloseable {
             Duration equal,
             List<String> figures) {}
 
-    Trial(Path directory, int nodes, Load load, long seed) throws IOException {
+    /** @param isClockSet whether a fault is to set the clock of a node */
+    Trial(Path directory, int nodes, Load load, boolean isClockSet, long seed) throws IOException {
         isForgetting = load.retention().isPresent();
         checker = new Checker(isForgetting);
-        grid = new Grid(directory, nodes, load);
+        grid = new Grid(directory, nodes, load, isClockSet);
         clients = new Clients(nodes, load, seed);
         faults = new Making(grid, clients);
     }
