@@ -1,7 +1,7 @@
 import type { CborReader } from './cbor-reader.ts';
 import { CborWriter } from './cbor-writer.ts';
 import type { Cell } from './cell.ts';
-import { readEntry, readFields } from './cell-reader.ts';
+import { readEntry, unreadOf } from './cell-reader.ts';
 import { groupFields, type Refs, writeCell } from './cell-writer.ts';
 import { malformed } from './error.ts';
 import { stampOfField } from './fields-cell.ts';
@@ -119,13 +119,7 @@ export function readBlock(reader: CborReader, isLazy = false): Block {
   const length = reader.array();
   if (length < 3 || length % 2 === 0) throw malformed('a wrong length');
   const refs = readTables(reader);
-  if (isLazy) {
-    refs.readAt = (at) => {
-      refs.readAt = undefined;
-      reader.seek(at);
-      return readFields(reader, 1, refs);
-    };
-  }
+  if (isLazy) refs.unread = unreadOf(reader, refs);
   const entries: Entry[] = [];
   for (let i = 3; i < length; i += 2) {
     const map = reader.text();

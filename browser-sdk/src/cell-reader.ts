@@ -17,8 +17,8 @@ import { type OrCell, orCell, type Tag } from './or-cell.ts';
 import { type ReadRefs, readRefs, refuseWriter } from './read-refs.ts';
 import { COUNTER_MAX, compareStamps, isWriter, MS_MAX, type Stamp } from './stamp.ts';
 import { compareText } from './text.ts';
-import { UnreadFields } from './unread-fields.ts';
-import type { Value } from './value.ts';
+import { type Unread, UnreadFields } from './unread-fields.ts';
+import { defineField, type Value } from './value.ts';
 import { valueCell } from './value-cell.ts';
 
 export function decodeCanonical(reader: CborReader): [key: string, cell: Cell] {
@@ -118,7 +118,29 @@ function readValue(reader: CborReader, length: number, refs: ReadRefs): Cell {
   return valueCell(stamp, value, life);
 }
 
-export function readFields(reader: CborReader, length: number, refs: ReadRefs): FieldsCell {
+/** What the reader of a block leaves for later; it is asked once that is through. */
+export function unreadOf(reader: CborReader, refs: ReadRefs): Unread {
+  const { names } = refs;
+  return {
+    cell(at) {
+      refs.unread = undefined;
+      reader.seek(at);
+      return readFields(reader, 1, refs);
+    },
+    object(at) {
+      reader.seek(at);
+      const count = reader.array();
+      const object: { [name: string]: Value } = {};
+      for (let i = 0; i < 4; i++) reader.integer(); // stamp and flags
+      for (let i = 4; i < count; i += 2) {
+        defineField(object, names[reader.integer()] as string, reader.value());
+      }
+      return Object.freeze(object);
+    },
+  };
+}
+
+function readFields(reader: CborReader, length: number, refs: ReadRefs): FieldsCell {
   if (length < 1) throw invalidValue('an empty cell');
   const at = reader.position;
   if (reader.takeNull()) {
@@ -128,9 +150,9 @@ export function readFields(reader: CborReader, length: number, refs: ReadRefs): 
   const count = reader.array();
   const stamp = readStamp(reader, refs);
   const flags = reader.unsigned();
-  const { readAt, indices } = refs;
-  if (readAt && length === 1 && flags === PRESENT && count === 4 + 2 * indices.length) {
-    if (reader.passFields(indices)) return new UnreadFields(readAt, at);
+  const { unread, indices } = refs;
+  if (unread && length === 1 && flags === PRESENT && count === 4 + 2 * indices.length) {
+    if (reader.passFields(indices)) return new UnreadFields(unread, at);
   }
   const life = flags <= PRESENT ? FOREVER : readLife(reader, flags, refs);
   const rest = count - 4 - (flags & EXPIRES ? 1 : 0) - (flags & IDLES ? 2 : 0);

@@ -56,7 +56,8 @@ export function prune(cell: Cell, frontierMs: number): Cell | null {
 
 export function lifeOf(cell: Cell): Life {
   if (cell.kind === 'value') return cell.life;
-  return cell.kind === 'fields' ? (cell.base?.life ?? FOREVER) : FOREVER;
+  if (cell.kind !== 'fields' || cell instanceof UnreadFields) return FOREVER;
+  return cell.base?.life ?? FOREVER;
 }
 
 /** What an application sees in a cell, frozen; `undefined` if the key reads as absent. */

@@ -1,6 +1,6 @@
 import type { CborReader } from './cbor-reader.ts';
 import { TopGunError } from './error.ts';
-import type { FieldsCell } from './fields-cell.ts';
+import type { Unread } from './unread-fields.ts';
 
 /** How a cell refers to writers and names in what is read, and what the cells of one block share. */
 export interface ReadRefs {
@@ -18,7 +18,7 @@ export interface ReadRefs {
   /** Where those names are among the block's; -1: further back than one byte says. */
   indices: readonly number[];
   /** Reads what was left for later, where cells may be left. */
-  readAt: ((at: number) => FieldsCell) | undefined;
+  unread: Unread | undefined;
 }
 
 /** Of which nothing was read. */
@@ -37,7 +37,7 @@ export function readRefs(
     indices: [],
     newestMs: 0,
     newestCounter: 0,
-    readAt: undefined,
+    unread: undefined,
   };
 }
 

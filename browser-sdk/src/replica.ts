@@ -243,8 +243,7 @@ export class Replica {
   prune(partition: number, frontierMs: number): void {
     this.part?.prune(partition, frontierMs);
     for (const [key, cell] of (this.slices[partition] as Slice).cells) {
-      // What is not read is there for good.
-      if (cell instanceof UnreadFields) continue;
+      if (cell instanceof UnreadFields) continue; // it is there for good
       const pruned = prune(cell, frontierMs);
       if (pruned !== cell) this.put(partition, key, pruned ?? undefined);
     }
@@ -283,7 +282,8 @@ export class Replica {
   }
 
   #view(cell: Cell | undefined): Value | undefined {
-    return cell !== undefined && this.#isOurs(cell) ? viewOf(cell, this.nowMs()) : undefined;
+    if (cell === undefined || !this.#isOurs(cell)) return undefined;
+    return viewOf(cell, endMsOf(lifeOf(cell)) && this.nowMs()); // few need the clocks read
   }
 
   /** A map does not show the cells of another kind of map that others put under its name. */

@@ -5,7 +5,7 @@ import { states, values } from '../test/support/arbitraries.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
 import { type Block, type Entry, encodeBlock, readBlock } from './block-codec.ts';
 import { CborReader } from './cbor-reader.ts';
-import type { Cell } from './cell.ts';
+import { type Cell, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
 import { type FieldsCell, fieldsCell } from './fields-cell.ts';
 import { FOREVER } from './life.ts';
@@ -54,7 +54,8 @@ function account(bytes: Uint8Array, isLazy: boolean): unknown {
   try {
     const block = read(bytes, isLazy);
     const cells = block.entries.map(({ key, cell: it }) => ({ key, it })).reverse();
-    return { ...block, entries: cells.map(({ key, it }) => encodeCanonical(key, it)) };
+    const views = cells.map(({ it }) => viewOf(it, 0)).map((it) => [it, Object.isFrozen(it)]);
+    return { ...block, views, entries: cells.map(({ key, it }) => encodeCanonical(key, it)) };
   } catch (error) {
     return error;
   }
@@ -109,7 +110,7 @@ describe('an unread cell', () => {
       reads.push(at);
       return rowOf({ id: at }, at);
     };
-    return { unread: new UnreadFields(readAt, 7), reads };
+    return { unread: new UnreadFields({ cell: readAt, object: (id) => ({ id }) }, 7), reads };
   };
 
   it('is read once, whatever is asked', () => {

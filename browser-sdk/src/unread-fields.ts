@@ -3,17 +3,24 @@ import { type Base, type FieldsCell, objectOf } from './fields-cell.ts';
 import type { Stamp } from './stamp.ts';
 import type { Value } from './value.ts';
 
+/** Reads what was left in the bytes of one block, by where it is there. */
+export interface Unread {
+  cell(at: number): FieldsCell;
+  /** What an application sees of that cell. */
+  object(at: number): Value;
+}
+
 /**
  * A fields cell that is present for good and was found to be well-formed; it stays the bytes it came in until
  * somebody asks for more than that. Most rows of a map that comes in are not looked at soon.
  */
 export class UnreadFields implements FieldsCell {
   view: Value | undefined = undefined;
-  #cell: FieldsCell | ((at: number) => FieldsCell);
+  #cell: FieldsCell | Unread;
   readonly #at: number;
 
-  constructor(readAt: (at: number) => FieldsCell, at: number) {
-    this.#cell = readAt;
+  constructor(unread: Unread, at: number) {
+    this.#cell = unread;
     this.#at = at;
   }
 
@@ -39,7 +46,7 @@ export class UnreadFields implements FieldsCell {
 
   /** What an application sees, and nothing else is kept of it: most rows are only ever shown. */
   object(): Value {
-    this.view ??= objectOf(this.peek());
+    this.view ??= 'kind' in this.#cell ? objectOf(this.#cell) : this.#cell.object(this.#at);
     return this.view;
   }
 
@@ -49,7 +56,7 @@ export class UnreadFields implements FieldsCell {
   }
 
   peek(): FieldsCell {
-    return typeof this.#cell === 'function' ? this.#cell(this.#at) : this.#cell;
+    return 'kind' in this.#cell ? this.#cell : this.#cell.cell(this.#at);
   }
 }
 
