@@ -4,6 +4,7 @@ import io.topgun.crdt.Partitions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -14,10 +15,17 @@ import java.util.function.Predicate;
  * @param self the node that looks
  * @param nodes every member that has told of itself, and this node always, in the order of their ids
  * @param isComplete whether this node is a member, and every other one has told of itself
+ * @param moving partitions of which a replica is being taken from a node that stays: it may still be live, and is not to be counted on
  */
-public record ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete) {
+public record ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete, Set<Integer> moving) {
     public ClusterView {
         nodes = List.copyOf(nodes);
+        moving = Set.copyOf(moving);
+    }
+
+    /** A view in which nothing moves. */
+    public ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete) {
+        this(self, nodes, isComplete, Set.of());
     }
 
     /** A view in which nobody is missing. */

@@ -3,6 +3,7 @@ package io.topgun.node.cluster;
 import io.topgun.node.vitals.Vitals;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -75,6 +76,11 @@ public final class DistributedDirectory implements Directory {
     /** Tells the cluster that no slot of a partition runs on this node any more. */
     public void vacate(int partition) {
         keeper.tell(new DirectoryKeeper.Tell(self -> self.with(partition, Told.NO_SLOT)));
+    }
+
+    /** Tells the cluster of which partitions the coordinator on this node is taking a replica from a node that stays. */
+    public void moving(Set<Integer> partitions) {
+        keeper.tell(new DirectoryKeeper.Tell(self -> self.moving(partitions)));
     }
 
     /** Tells the cluster whether this node's memory has no room for more entries. */

@@ -62,7 +62,9 @@ final class Members {
                 .map(info -> info.reachable(!unreachable.contains(info.id())))
                 .sorted((a, b) -> a.id().compareTo(b.id()))
                 .toList();
-        return new ClusterView(self.info().id(), nodes, isComplete());
+        Set<Integer> moving = new HashSet<>();
+        known().values().forEach(node -> moving.addAll(node.moving()));
+        return new ClusterView(self.info().id(), nodes, isComplete(), moving);
     }
 
     private boolean isComplete() {

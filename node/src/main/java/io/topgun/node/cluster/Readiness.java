@@ -24,7 +24,8 @@ public final class Readiness {
     private static final int LEAVE_TIMEOUTS_MAX = 12;
 
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
-    private static final Executor HEARD = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+    /** In which what one node tells is known to the others. */
+    private static final long HEARD_MS = 1_000;
 
     private final Directory directory;
     private final int replicas;
@@ -123,8 +124,9 @@ public final class Readiness {
     }
 
     /**
-     * Completes once the others can do without this node that has told to leave: each partition is live on two that stay, where there are
-     * two. Or after a time in which they have not got on with that, or after {@value #LEAVE_TIMEOUTS_MAX} times as long.
+     * Completes once the others can do without this node that has told to leave: each partition is live on two that stay and keep it, where
+     * there can be two. Or after a time in which they have not got on with that, or after {@value #LEAVE_TIMEOUTS_MAX} times as
+     * long.
      */
     public CompletionStage<Void> whenDispensable(long timeoutMs) {
         if (directory.view().nodes().size() == 1) {
@@ -132,7 +134,10 @@ public final class Readiness {
         }
         ClusterView before = directory.view();
         // First those that leave at the same time are heard of: each would count on the other.
-        return CompletableFuture.runAsync(() -> othersStay = othersStay(before, directory.view()), HEARD)
+        // Where slots can move, the coordinator has to hear of this one, and this one of the last that it has moved.
+        long heardMs = before.nodes().size() > replicas ? 2 * HEARD_MS : HEARD_MS;
+        Executor later = CompletableFuture.delayedExecutor(heardMs, TimeUnit.MILLISECONDS);
+        return CompletableFuture.runAsync(() -> othersStay = othersStay(before, directory.view()), later)
                 .thenCompose(
                         heard -> whileCopied(when(view -> neededFor(view).isEmpty()), timeoutMs, LEAVE_TIMEOUTS_MAX))
                 .thenAccept(this::warn);
@@ -147,7 +152,10 @@ public final class Readiness {
                 .thenCompose(isDone -> {
                     ClusterView view = directory.view();
                     List<Integer> needed = neededFor(view);
-                    boolean getsOn = needed.size() < before || needed.stream().anyMatch(one -> isCopied(one, view));
+                    boolean getsOn = needed.size() < before
+                            || needed.stream()
+                                    .anyMatch(one ->
+                                            isCopied(one, view) || view.moving().contains(one));
                     if (isDone || !getsOn || timesMax == 1) {
                         return CompletableFuture.completedFuture(isDone);
                     }
@@ -200,13 +208,16 @@ public final class Readiness {
     }
 
     /** The partitions here that are live on too few of the nodes that stay. */
-    private static List<Integer> neededFor(ClusterView view) {
-        long wanted = Math.min(REMAINING, staying(view).count());
+    private List<Integer> neededFor(ClusterView view) {
+        long wanted = Math.min(Math.min(REMAINING, replicas), staying(view).count());
         Replicas own = view.own().replicas();
         return IntStream.range(0, Partitions.COUNT)
-                .filter(partition ->
-                        own.of(partition).isRunning() && view.heirs(partition).size() < wanted)
+                .filter(partition -> own.of(partition).isRunning() && lasting(partition, view) < wanted)
                 .boxed()
                 .toList();
+    }
+
+    private static int lasting(int partition, ClusterView view) {
+        return Math.max(0, view.heirs(partition).size() - (view.moving().contains(partition) ? 1 : 0));
     }
 }

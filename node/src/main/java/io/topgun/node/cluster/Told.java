@@ -1,14 +1,17 @@
 package io.topgun.node.cluster;
 
 import io.topgun.crdt.Partitions;
+import java.util.Objects;
+import java.util.Set;
 
 /**
  * What a node tells the others of itself.
  *
  * @param info all of it but whether it can be reached, which is for the others to say
  * @param slots the number of the replica slot of every partition that it runs, a dash where it runs none
+ * @param moving see {@link ClusterView#moving}; none but of the node that coordinates the slots
  */
-record Told(NodeInfo info, String slots) implements ClusterMessage {
+record Told(NodeInfo info, String slots, Set<Integer> moving) implements ClusterMessage {
     /** Of a partition of which no slot runs. */
     static final int NO_SLOT = -1;
 
@@ -18,10 +21,11 @@ record Told(NodeInfo info, String slots) implements ClusterMessage {
         if (slots.length() != Partitions.COUNT) {
             throw new IllegalArgumentException("Slots of " + slots.length() + " partitions");
         }
+        moving = Set.copyOf(Objects.requireNonNullElse(moving, Set.of())); // a node of an earlier version does not tell
     }
 
     static Told of(NodeInfo info) {
-        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT));
+        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of());
     }
 
     Told with(int partition, ReplicaState state) {
@@ -31,11 +35,15 @@ record Told(NodeInfo info, String slots) implements ClusterMessage {
     Told with(int partition, int slot) {
         StringBuilder changed = new StringBuilder(slots);
         changed.setCharAt(partition, slot == NO_SLOT ? NONE : Character.forDigit(slot, Character.MAX_RADIX));
-        return new Told(info, changed.toString());
+        return new Told(info, changed.toString(), moving);
     }
 
     Told with(NodeInfo changed) {
-        return new Told(changed, slots);
+        return new Told(changed, slots, moving);
+    }
+
+    Told moving(Set<Integer> partitions) {
+        return new Told(info, slots, partitions);
     }
 
     /** The slot of the partition that it runs, -1 if it runs none. */

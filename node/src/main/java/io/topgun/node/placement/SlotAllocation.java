@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,8 +38,11 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
     private final Placement placement;
     private final Supplier<ClusterView> view;
     private final IntPredicate isMissing;
+    private final Consumer<Set<Integer>> tellMoving;
     /** Where the slots that were taken from a node are to go. */
     private final Map<Slot, String> planned = new ConcurrentHashMap<>();
+
+    private volatile Set<Integer> toldMoving = Set.of();
 
     /**
      * A strategy.
@@ -46,13 +50,20 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
      * @param self this node's address, which its own region's reference does not have
      * @param replicationFactor replicas of each partition, where there are as many nodes
      * @param isMissing whether a partition is to get another replica now
+     * @param tellMoving told of {@link ClusterView#moving} when that changes
      */
-    public SlotAllocation(Address self, int replicationFactor, Supplier<ClusterView> view, IntPredicate isMissing) {
+    public SlotAllocation(
+            Address self,
+            int replicationFactor,
+            Supplier<ClusterView> view,
+            IntPredicate isMissing,
+            Consumer<Set<Integer>> tellMoving) {
         this.self = self;
         this.replicationFactor = replicationFactor;
         this.placement = new Placement(replicationFactor);
         this.view = view;
         this.isMissing = isMissing;
+        this.tellMoving = tellMoving;
     }
 
     @Override
@@ -115,7 +126,22 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
             planned.putAll(moves);
             going = moves.keySet();
         }
+        moving.addAll(going);
+        announce(moving, held, untold);
         return Futures.successful(going.stream().map(Slot::id).collect(Collectors.toSet()));
+    }
+
+    /** A replica is live until it has handed over, and a node that leaves meanwhile would count on it. */
+    private void announce(Set<Slot> moving, Map<String, Set<Slot>> held, BitSet untold) {
+        Set<Integer> partitions = new HashSet<>();
+        untold.stream().forEach(partitions::add);
+        held.values()
+                .forEach(slots ->
+                        slots.stream().filter(moving::contains).forEach(slot -> partitions.add(slot.partition())));
+        if (!partitions.equals(toldMoving)) {
+            toldMoving = partitions;
+            tellMoving.accept(partitions);
+        }
     }
 
     /**

@@ -300,7 +300,8 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                                 Cluster.get(system).selfMember().address(),
                                 settings.replicas(),
                                 directory::view,
-                                isMissing))
+                                isMissing,
+                                directory::moving))
                         .withStopMessage(new PartitionReplica.Stop())
                         .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy()));
     }

@@ -42,6 +42,15 @@ class MembersTest {
     }
 
     @Test
+    void shouldForgetWhatMovesWhenTheNodeThatToldSoHasLeft() {
+        members.joined(B);
+        members.told(List.of(told(B).moving(Set.of(7)).with(7, 0).with(7, ReplicaState.LIVE)));
+        assertEquals(Set.of(7), members.view().moving());
+        members.left(B);
+        assertEquals(Set.of(), members.view().moving());
+    }
+
+    @Test
     void shouldSayWhoIsMissing() {
         assertFalse(members.view().isComplete());
         members.joined(A);
@@ -95,6 +104,6 @@ class MembersTest {
         assertEquals(
                 Set.of(true),
                 Set.of(running.with(running.info().leaving()).info().isLeaving()));
-        assertThrows(IllegalArgumentException.class, () -> new Told(running.info(), "--"));
+        assertThrows(IllegalArgumentException.class, () -> new Told(running.info(), "--", Set.of()));
     }
 }

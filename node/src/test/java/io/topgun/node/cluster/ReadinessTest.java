@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -158,9 +159,32 @@ class ReadinessTest {
         Replicas live = all(ReplicaState.LIVE);
         nodes.set(node(1, true, live), node(2, true, live), node(3, false, live), node(4, false, Replicas.NONE));
         CompletableFuture<Void> leave = leave();
-        assertThrows(TimeoutException.class, () -> leave.get(2, TimeUnit.SECONDS), "only one that stays has them");
+        assertThrows(TimeoutException.class, () -> leave.get(3, TimeUnit.SECONDS), "only one that stays has them");
         nodes.set(node(1, true, live), node(2, true, live), node(3, false, live), node(4, false, live));
         leave.get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldStayWhenOneOfTheTwoOtherReplicasIsBeingMoved() throws Exception {
+        Replicas live = all(ReplicaState.LIVE);
+        List<NodeInfo> all = List.of(node(1, true, live), node(2, false, live), node(3, false, live));
+        nodes.set(new ClusterView(id(1), all, true, Set.of(7)));
+        CompletableFuture<Void> leave = new Readiness(nodes, 3, () -> Awaited.NOBODY)
+                .whenDispensable(500)
+                .toCompletableFuture();
+        assertThrows(TimeoutException.class, () -> leave.get(2, TimeUnit.SECONDS));
+        nodes.set(new ClusterView(id(1), all));
+        leave.get(4, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldWaitForNoSecondReplicaWhenPartitionsHaveOne() throws Exception {
+        Replicas live = all(ReplicaState.LIVE);
+        nodes.set(node(1, true, live), node(2, false, live), node(3, false, Replicas.NONE));
+        new Readiness(nodes, 1, () -> Awaited.NOBODY)
+                .whenDispensable(LONG_MS)
+                .toCompletableFuture()
+                .get(20, TimeUnit.SECONDS);
     }
 
     @ParameterizedTest

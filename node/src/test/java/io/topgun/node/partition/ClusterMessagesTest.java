@@ -138,6 +138,14 @@ class ClusterMessagesTest {
         assertTrue(back.toString().contains("fault=,"), back::toString);
     }
 
+    @Test
+    void shouldKnowOfNoMovesWhenANodeOfAnEarlierVersionTells() throws Exception {
+        Object back = ofEarlierVersion(
+                "io.topgun.node.cluster.Told",
+                fields -> assertTrue(fields.remove("moving").isArray()));
+        assertTrue(back.toString().endsWith("moving=[]]"), back::toString);
+    }
+
     /** A message without some of its fields: nodes are upgraded one after the other. */
     private static Object ofEarlierVersion(String type, Consumer<ObjectNode> change) throws Exception {
         Object message = make(Class.forName(type));

@@ -2,6 +2,7 @@ package io.topgun.node.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
@@ -38,11 +39,13 @@ class RebalanceTest {
     private final Map<ActorRef, Set<String>> homes = new HashMap<>();
     private final TreeSet<String> inProgress = new TreeSet<>();
     private final List<NodeInfo> told = new ArrayList<>();
+    private final List<Set<Integer>> announced = new ArrayList<>();
     private final SlotAllocation strategy = new SlotAllocation(
             AddressFromURIString.parse(FOURTH),
             3,
             () -> new ClusterView(new NodeId(FOURTH, 1), told),
-            partition -> false);
+            partition -> false,
+            announced::add);
 
     @BeforeEach
     void join() {
@@ -134,6 +137,24 @@ class RebalanceTest {
             tell();
         }
         return moves;
+    }
+
+    @Test
+    void shouldTellOfAMoveUntilItsReplicaIsHeardToBeGoneWhenSlotsMove() {
+        String slot = rebalance().iterator().next();
+        int partition = Slot.of(slot).partition();
+        assertTrue(announced.getLast().contains(partition));
+        deallocate(slot);
+        rebalance();
+        assertEquals(1, announced.size(), "it still counts as live");
+
+        tell();
+        rebalance();
+
+        assertFalse(announced.getLast().contains(partition));
+        allocate(slot);
+        movesUntilRest();
+        assertEquals(Set.of(), announced.getLast());
     }
 
     @Test

@@ -83,7 +83,7 @@ class SlotAllocationTest {
                 .init(Entity.of(KEY, entity -> slot(name, Slot.of(entity.getEntityId())))
                         .withMessageExtractor(new Extractor())
                         .withAllocationStrategy(new SlotAllocation(
-                                cluster.selfMember().address(), FACTOR, this::view, partition -> true))));
+                                cluster.selfMember().address(), FACTOR, this::view, partition -> true, moving -> {}))));
     }
 
     private static final class Extractor extends ShardingMessageExtractor<ShardingEnvelope<String>, String> {
