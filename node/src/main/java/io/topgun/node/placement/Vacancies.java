@@ -150,6 +150,9 @@ public final class Vacancies {
         List<NodeInfo> staying =
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         int hosts = (int) staying.stream().filter(isOpen).count();
+        if (hosts == 0) {
+            return List.of(); // as when sharding has not answered in time: that does not mean that none is wanted
+        }
         List<Slot> missing = new ArrayList<>();
         BitSet lacked = new BitSet();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {

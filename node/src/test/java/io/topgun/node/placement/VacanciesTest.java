@@ -42,6 +42,19 @@ class VacanciesTest extends SeenNodes {
     }
 
     @Test
+    void shouldGoOnMissingTheSameSlotWhenNoNodeHasSaidWhatItHas() {
+        live(1, 1);
+        live(2, 2);
+        live(3, 3);
+        assertEquals(Set.of(), missing());
+        empty(3);
+
+        assertEquals(Set.of(), missing(node -> false));
+
+        assertEquals(Set.of(3), missing());
+    }
+
+    @Test
     void shouldNotStartAgainWhatIsAboutToRun() {
         node(1, 1, false, ReplicaState.ABSENT, 0);
         assertEquals(Set.of(), missing());
