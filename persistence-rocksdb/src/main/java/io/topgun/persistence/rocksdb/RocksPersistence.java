@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,8 @@ public final class RocksPersistence implements Extension {
     /** The path of the settings, of which the plugins' own are sections. */
     public static final String CONFIG = "topgun.persistence.rocksdb";
 
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
     private final RocksStore store;
     private final EventLog events;
     private final SnapshotTable snapshots;
@@ -42,12 +45,14 @@ public final class RocksPersistence implements Extension {
     RocksPersistence(ExtendedActorSystem system) {
         Config config = system.settings().config().getConfig(CONFIG);
         var dispatchers = system.dispatchers();
-        reads = new BlockingReads(dispatchers.lookup(config.getString("read-dispatcher")));
+        var blocking = dispatchers.lookup(config.getString("read-dispatcher"));
+        reads = new BlockingReads(blocking);
         store = RocksStore.open(
                 StoreSettings.of(config),
                 dispatchers.lookup(config.getString("journal.plugin-dispatcher")),
                 new SecureRandom()::nextLong);
         system.registerOnTermination(store::close);
+        system.scheduler().scheduleWithFixedDelay(LOOK_EVERY, LOOK_EVERY, store::lookForBackgroundError, blocking);
         ObjectCodec objects = new ObjectCodec(system);
         events = new EventLog(store, new EventCodec(objects, Clock.systemUTC()));
         snapshots = new SnapshotTable(store, new SnapshotCodec(objects));
@@ -71,12 +76,12 @@ public final class RocksPersistence implements Extension {
         return events.highestSequenceNr(persistenceId);
     }
 
-    /** Whether writes are taken, and why not; cheap enough for a readiness probe. */
+    /** Whether writes are taken, and why not, as of the last commit or of a look about once a second; does not wait for the disk, so a readiness probe may ask. */
     public StoreHealth health() {
         return store.health();
     }
 
-    /** Why no writes are taken, as of the last commit or {@link #health}; cheap enough to ask before every write. */
+    /** Why no writes are taken, as {@link #health} tells it of a store that is open; cheap enough to ask before every write. */
     public Optional<String> failure() {
         return store.failure();
     }

@@ -38,6 +38,8 @@ final class RocksStore implements AutoCloseable {
     /** The file of the {@link HighWaterMark}. */
     static final String SYNCED = "synced";
 
+    private static final String CLOSED = "the store is closed";
+
     private final Path dir;
     private final StoreLock lock;
     private final HighWaterMark synced;
@@ -164,7 +166,7 @@ final class RocksStore implements AutoCloseable {
     <T> T read(Read<T> read) {
         open.readLock().lock();
         try {
-            if (closing) throw new RocksStoreException(Reason.CLOSED, "the store is closed");
+            if (closing) throw new RocksStoreException(Reason.CLOSED, CLOSED);
             return read.from(reader);
         } catch (RocksDBException e) {
             RocksStoreException failed = new RocksStoreException(Reason.IO, "a read failed", e);
@@ -178,6 +180,7 @@ final class RocksStore implements AutoCloseable {
 
     /** Copies what is committed, on the caller's thread, to a directory for a store of its own. */
     void copyTo(Path copy) {
+        lookForBackgroundError();
         health().failure().ifPresent(why -> {
             throw new RocksStoreException(Reason.READ_ONLY, why);
         });
@@ -192,14 +195,21 @@ final class RocksStore implements AutoCloseable {
         });
     }
 
-    /** The state of the store; a background error that no write has met yet is found here. */
+    /** The state of the store as it was last seen; never waits. */
     StoreHealth health() {
+        return new StoreHealth(closing ? Optional.of(CLOSED) : failure(), queue.size() + committer.committing());
+    }
+
+    /**
+     * Finds a flush or compaction that has failed since the last commit. It waits for a disk that hangs: RocksDB answers under the mutex
+     * that an atomic flush holds while it syncs the directory.
+     */
+    void lookForBackgroundError() {
         try {
             read(r -> noteBackgroundError());
         } catch (RocksStoreException e) {
-            return new StoreHealth(Optional.of(text(e)), queue.size() + committer.committing());
+            if (!closing) committer.fail(e);
         }
-        return new StoreHealth(failure(), queue.size() + committer.committing());
     }
 
     /** How often the log was synced, as RocksDB counts it. */
@@ -219,7 +229,7 @@ final class RocksStore implements AutoCloseable {
         return isNew;
     }
 
-    /** Why writes are refused, as far as the last commit or {@link #health} has met it; asks nobody. */
+    /** Why writes are refused, as far as the last commit or {@link #lookForBackgroundError} has met it; asks nobody. */
     Optional<String> failure() {
         return committer.failure().map(RocksStore::text);
     }
