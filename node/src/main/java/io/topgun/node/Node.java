@@ -1,7 +1,6 @@
 package io.topgun.node;
 
 import com.typesafe.config.Config;
-import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.topgun.node.access.Access;
@@ -49,7 +48,6 @@ import io.topgun.node.vitals.Vitals;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.persistence.rocksdb.StoreHealth;
 import io.topgun.protocol.Level;
-import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,8 +93,9 @@ final class Node {
     private final Seeds seeds;
     private final Vacancies vacancies;
     private final Readiness readiness;
+    private final Locks locks;
     private final Notices notices = new Notices();
-    private final File dataDir;
+    private final DiskSpace space;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     /** As it was a moment ago: to look after the store and the clock is too slow for every operation. */
@@ -132,12 +131,13 @@ final class Node {
         incarnations = StoredPartitions.begin(store, Path.of(storeDir, "incarnations"));
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store));
-        dataDir = settings.dataDir().toFile();
+        space = new DiskSpace(settings.dataDir().toFile());
         if (isAnyPort) {
             port.keep(system.address().getPort().orElseThrow());
         }
         vacancies = Vacancies.of(settings.cluster(), membership.lastSeen(seeds));
         readiness = new Readiness(directory, settings.cluster().replicas(), vacancies::awaited);
+        locks = Locks.of(system, directory, settings.dataDir().resolve("locks"), store.storeId());
     }
 
     /**
@@ -158,7 +158,7 @@ final class Node {
         NodeMetrics.bind(registry, replicas, clock, store, directory);
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
-        new DiskSpaceMetrics(dataDir).bindTo(registry);
+        space.bindTo(registry);
         HeapGuard.start(settings.heapUsedMax(), directory::full);
         Ending.watch(membership, vitals);
         system.scheduler().scheduleAtFixedRate(HOLD_UP_MAX, HOLD_UP_MAX, inHand::goOn, system.executionContext());
@@ -174,10 +174,9 @@ final class Node {
                 grid(peers, hub),
                 clock,
                 registry);
-        Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), dataDir::getUsableSpace);
-        Locks locks = Locks.of(system, directory, settings.dataDir().resolve("locks"), store.storeId());
+        Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), space::look);
         NodeMetrics.bindLocks(registry, locks);
-        vitals.repeat(() -> watch(sync, locks), "watch", WATCH_EVERY, blocking());
+        vitals.repeat(() -> watch(sync), "watch", WATCH_EVERY, blocking());
         vitals.repeat(this::tellNotices, "notices", WATCH_EVERY, blocking());
         HttpRoutes.Ports ports = new HttpRoutes.Ports(
                 this::whyNotReady,
@@ -202,11 +201,10 @@ final class Node {
                         .thenCompose(stored -> {
                             directory.tell(settings.url(address.getPort()), stored);
                             startReplicas(settings, peers, hub);
-                            join(settings.cluster(), locks, stored.isEmpty());
+                            join(settings.cluster(), stored.isEmpty());
                             return readiness.whenSettled().thenCompose(settled -> {
                                 refuseTwin();
-                                startLocks(locks);
-                                return sources.whenWhole();
+                                return startLocks().thenCompose(started -> sources.whenWhole());
                             });
                         })
                         .thenApply(settled -> new Started(address, membership, whyNoWrites())));
@@ -235,12 +233,12 @@ final class Node {
                 new NodeGrid.Ports(directory, replicas, incarnations, peers, hub, writes, clock, () -> takesWrites));
     }
 
-    private void watch(SyncRoute sync, Locks locks) {
+    private void watch(SyncRoute sync) {
         clock.watch();
         StoreHealth health = store.health();
         Optional<String> broken = health.failure();
         boolean hangs = disk.look(store.stats(), health.waitingWrites());
-        goWithoutClients(hangs && directory.view().othersTakeWrites(), sync, locks);
+        goWithoutClients(hangs && directory.view().othersTakeWrites(), sync);
         Optional<String> fault = broken.or(clock::fault);
         takesWrites = fault.isEmpty() && !isWithoutClients;
         fault = fault.or(() -> hangs ? Optional.of(HANGS) : Optional.empty());
@@ -261,7 +259,7 @@ final class Node {
     }
 
     /** What waits for a disk, and what changes meanwhile, reaches nobody here. */
-    private void goWithoutClients(boolean now, SyncRoute sync, Locks locks) {
+    private void goWithoutClients(boolean now, SyncRoute sync) {
         boolean isNews = now && !isWithoutClients;
         isWithoutClients = now;
         if (isNews) {
@@ -272,7 +270,7 @@ final class Node {
 
     /** Apart from the watch: on a disk in a network this may hang, too. */
     private void tellNotices() {
-        notices.look(whyNotReady(), vacancies.awaited(), dataDir.getUsableSpace())
+        notices.look(whyNotReady(), vacancies.awaited(), space.look())
                 .forEach(notice -> LOG.atLevel(notice.level()).log(notice.text()));
     }
 
@@ -280,9 +278,9 @@ final class Node {
         return isWithoutClients ? Optional.of(HANGS) : sources.whyNotWhole();
     }
 
-    private void startLocks(Locks locks) {
-        blocking().execute(locks::start);
+    private CompletionStage<Void> startLocks() {
         vitals.repeat(locks::watch, "voters", WATCH_EVERY, system.executionContext());
+        return CompletableFuture.runAsync(locks::start, blocking());
     }
 
     private ExecutionContextExecutor blocking() {
@@ -315,10 +313,10 @@ final class Node {
                 SlotKeeper.create(settings.cluster(), replicaSettings, ports, directory, vacancies), "slot-keeper");
     }
 
-    private void join(ClusterSettings settings, Locks locks, boolean isEmpty) {
+    private void join(ClusterSettings settings, boolean isEmpty) {
         membership.join(settings, seeds, directory, isEmpty);
         CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leave", () -> leave(settings, locks));
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leave", () -> leave(settings));
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::left);
     }
@@ -342,7 +340,7 @@ final class Node {
     }
 
     /** Tells that this node goes, and waits until the others can do without it; not if they go on without it already. */
-    private CompletionStage<Done> leave(ClusterSettings settings, Locks locks) {
+    private CompletionStage<Done> leave(ClusterSettings settings) {
         directory.leave();
         return membership.isDowned()
                 ? CompletableFuture.completedFuture(Done.getInstance())
@@ -368,7 +366,11 @@ final class Node {
 
     private Optional<String> whyNotReady() {
         // The store first: when it fails, the replicas leave one by one and would hide why.
-        return whyNoWrites().or(membership::whyNotJoined).or(readiness::whyNot).or(this::whyNotServing);
+        return whyNoWrites()
+                .or(membership::whyNotJoined)
+                .or(readiness::whyNot)
+                .or(this::whyNotServing)
+                .or(locks::whyNotReady);
     }
 
     private static Optional<String> fault(Optional<String> storeFailure) {

@@ -2,8 +2,10 @@ package io.topgun.node.locks;
 
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,7 +33,11 @@ public final class Locks {
     /** The store of the node that was said to decide; 0 if nobody was. */
     private volatile long leader;
 
-    private Locks(Directory directory, LockPost post, Group group) {
+    /** Whether it took part in its last run, and does not yet in this one. */
+    private volatile boolean isMissed;
+
+    private Locks(Directory directory, LockPost post, Group group, boolean isMissed) {
+        this.isMissed = isMissed;
         this.directory = directory;
         this.post = post;
         this.group = group;
@@ -44,13 +50,23 @@ public final class Locks {
      */
     public static Locks of(ActorSystem<?> system, Directory directory, Path dir, long storeId) {
         LockPost post = new LockPost(system, directory);
-        return new Locks(directory, post, new Group(dir.resolve(Long.toHexString(storeId)), storeId, directory, post));
+        Path own = dir.resolve(Long.toHexString(storeId));
+        return new Locks(directory, post, new Group(own, storeId, directory, post), Files.exists(own));
     }
 
     /** Takes part from now on. No other node may have a copy of its store. */
     public void start() {
         group.resume();
         post.open(group::receive);
+        isMissed = false;
+    }
+
+    /**
+     * Why the next node is not to be stopped yet, which would leave two without a vote; empty if it may. Also empty where its log cannot be
+     * read, which is logged: that does not pass by waiting, and the node serves maps.
+     */
+    public Optional<String> whyNotReady() {
+        return isMissed ? Optional.of("this node has not taken up its vote on locks yet") : Optional.empty();
     }
 
     /** To be called about once a second. */

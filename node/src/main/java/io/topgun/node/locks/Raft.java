@@ -54,6 +54,12 @@ final class Raft implements AutoCloseable {
      */
     static final TimeDuration ASK_AGAIN = TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
 
+    /**
+     * For so long a leader that has lost its majority does not stand, though its log may be the only one that can win; 10 s by default.
+     * Behind as long a pause of the JVM it steps down.
+     */
+    private static final TimeDuration STAND_AGAIN = TimeDuration.valueOf(3, TimeUnit.SECONDS);
+
     private static final long HAND_ON_WITHIN_MS = 2_000;
     /** Each takes a thread, and a leader asks again and again while the disk here hangs. */
     private static final int ANSWERING_MAX = 16;
@@ -135,6 +141,7 @@ final class Raft implements AutoCloseable {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, pace.election(1));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, pace.election(2));
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STAND_AGAIN);
         RaftServerConfigKeys.Rpc.setSleepTime(properties, ASK_AGAIN);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));

@@ -14,9 +14,12 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -100,6 +103,19 @@ class LocksTest {
 
         Locks notStarted = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId());
         assertFalse(notStarted.retire().toCompletableFuture().join());
+    }
+
+    @Test
+    void shouldNotBeReadyUntilItTakesPartWhenItDidBefore() throws IOException {
+        assertEquals(Optional.empty(), Locks.of(kit.system(), directory, dir, 1).whyNotReady());
+        Standing.found(Set.of(1L)).keep(dir.resolve("1"));
+        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        assertTrue(locks.whyNotReady().isPresent());
+
+        locks.start();
+
+        assertEquals(Optional.empty(), locks.whyNotReady());
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
     }
 
     /** Who was given up may be the other half, and found a group there. */

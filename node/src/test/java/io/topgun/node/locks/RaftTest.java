@@ -124,6 +124,22 @@ class RaftTest {
         assertEquals(fence, acquire("a", "ada"));
     }
 
+    @Test
+    void shouldLeadAgainSoonWhenItHadLostItsMajorityAndOneIsBackThatKnowsLess() throws Exception {
+        startAll();
+        Raft leader = leader();
+        long behind = storeOf(leader) % 3 + 1;
+        stop(behind);
+        long fence = acquire("a", "ada");
+        stop(behind % 3 + 1);
+        await().until(() -> !leads(leader));
+
+        start(behind);
+
+        await().atMost(Duration.ofSeconds(8)).until(() -> leads(leader));
+        assertEquals(fence, acquire("a", "ada"));
+    }
+
     /** The first leader loses its disk while only one of the others has what was decided. */
     @Test
     void shouldCountTheVoteOfOneThatWasNotSentAnythingYet() throws Exception {
