@@ -2,6 +2,7 @@
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <filter class="io.topgun.node.RepeatedWarnings"/>
+    <filter class="io.topgun.node.OwnSerializerWarning"/>
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} %msg%n%ex{short}</pattern>
     </encoder>

@@ -46,6 +46,7 @@ class RestartIT {
             await().atMost(PATIENCE).until(() -> writer.closeCode() >= 0);
             assertEquals(1001, writer.closeCode());
             assertFalse(node.output().contains("\tat "), node.output());
+            assertFalse(node.output().contains("serializer"), node.output());
             try (NodeProcess again = NodeProcess.start(dir, "")) {
                 assertEquals(List.of(), writer.lost(again.port()));
             }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -42,6 +43,7 @@ final class LockMachine extends BaseStateMachine {
     private long termNanos;
     private long term;
     private volatile boolean isPaused;
+    private final AtomicBoolean hasLogFailed = new AtomicBoolean();
 
     /** An answer that does not leave this process. */
     record Answered(LockAnswer answer) implements Message {
@@ -59,7 +61,9 @@ final class LockMachine extends BaseStateMachine {
     /** It takes nothing more then, also when there is space again, and cannot be closed. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        LOG.error("The log of locks cannot be written: this node has no vote until it is started again", cause);
+        if (!hasLogFailed.getAndSet(true)) { // Ratis tells of each entry that comes
+            LOG.error("The log of locks cannot be written: this node has no vote until it is started again", cause);
+        }
     }
 
     /** Whether nobody has asked for a lock yet. */

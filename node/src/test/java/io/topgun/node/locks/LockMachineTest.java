@@ -2,9 +2,28 @@ package io.topgun.node.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class LockMachineTest {
+    @Test
+    void shouldSaySoOnceWhenItsLogFailsAgainAndAgain() {
+        Logger logger = (Logger) LockMachine.LOG;
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        LockMachine machine = new LockMachine(() -> 0);
+
+        machine.notifyLogFailed(new IOException("full"), null);
+        machine.notifyLogFailed(new IOException("still full"), null);
+
+        logger.detachAppender(log);
+        assertEquals(1, log.list.size());
+    }
+
     @Test
     void shouldKeepNothingOfAnOwnerWhoNeedNotWaitAfterAll() {
         LockMachine machine = new LockMachine(() -> 0);
