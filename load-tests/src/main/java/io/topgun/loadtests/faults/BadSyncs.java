@@ -7,30 +7,36 @@ import java.util.concurrent.TimeUnit;
 /** A process whose syncs go wrong, by strace, until it is ended. */
 final class BadSyncs {
     private static final int DETACHED_WITHIN_SECONDS = 10;
+    private static final String ALL = "fsync,fdatasync";
 
     private final long pid;
     private final Process strace;
 
     /** Every one fails with EIO. */
     static BadSyncs failing(long pid) throws IOException {
-        return new BadSyncs(pid, "error=EIO");
+        return new BadSyncs(pid, ALL, "error=EIO");
     }
 
     /** Every one takes so long, as where the disk is on a network. */
     static BadSyncs waiting(long pid, int ms) throws IOException {
-        return new BadSyncs(pid, "delay_enter=" + ms + "ms");
+        return new BadSyncs(pid, ALL, "delay_enter=" + ms + "ms");
     }
 
-    private BadSyncs(long pid, String how) throws IOException {
+    /** Only those of directories do; RocksDB syncs its files by the other call. */
+    static BadSyncs waitingForDirectories(long pid, int ms) throws IOException {
+        return new BadSyncs(pid, "fsync", "delay_enter=" + ms + "ms");
+    }
+
+    private BadSyncs(long pid, String calls, String how) throws IOException {
         this.pid = pid;
         strace = Tool.start(
                 "strace",
                 "-qq",
                 "-f",
                 "-e",
-                "trace=fsync,fdatasync",
+                "trace=" + calls,
                 "-e",
-                "inject=fsync,fdatasync:" + how,
+                "inject=" + calls + ":" + how,
                 "-p",
                 Long.toString(pid));
     }

@@ -13,14 +13,21 @@ import java.util.stream.Stream;
 final class FakeClock {
     private final Path directory;
     private final Path offset;
-    private final boolean isUsed;
+    private volatile boolean isUsed;
 
-    /** @param isUsed if not, the library is left out: with it all threads of a process take one lock to read any clock */
-    FakeClock(Path directory, boolean isUsed) throws IOException {
-        this.isUsed = isUsed;
+    FakeClock(Path directory) throws IOException {
         this.directory = directory;
         this.offset = directory.resolve("clock-offset");
         set(0);
+    }
+
+    boolean isUsed() {
+        return isUsed;
+    }
+
+    /** Whether processes get the library from now on: with it all their threads take one lock to read any clock. */
+    void use(boolean now) {
+        isUsed = now;
     }
 
     static Optional<String> missing() {

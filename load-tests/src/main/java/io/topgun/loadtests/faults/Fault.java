@@ -92,6 +92,10 @@ public enum Fault {
         };
     }
 
+    boolean setsClock() {
+        return this == CLOCK_AHEAD || this == CLOCK_BEHIND;
+    }
+
     /** Whether it measures how nodes come and go, so that no other may meanwhile. */
     boolean isAboutMembers() {
         return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND;

@@ -106,8 +106,7 @@ public final class FaultsRun {
 
     private void run(Path directory, long trialSeed, Set<Fault> faults, long end)
             throws IOException, InterruptedException {
-        boolean isClockSet = faults.contains(Fault.CLOCK_AHEAD) || faults.contains(Fault.CLOCK_BEHIND);
-        try (Trial trial = new Trial(directory, setup.nodes(), setup.load(), isClockSet, trialSeed)) {
+        try (Trial trial = new Trial(directory, setup.nodes(), setup.load(), trialSeed)) {
             try {
                 run(trial, trialSeed, faults, end);
             } finally {

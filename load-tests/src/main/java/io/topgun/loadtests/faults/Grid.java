@@ -26,15 +26,13 @@ final class Grid implements AutoCloseable {
 
     private final Path directory;
     private final Load load;
-    private final boolean isClockSet;
     private final List<Victim> nodes = new CopyOnWriteArrayList<>();
     private List<Victim> leaving = List.of();
 
     /** So many nodes, not yet started: the first founds the cluster, the others join it. */
-    Grid(Path directory, int count, Load load, boolean isClockSet) throws IOException {
+    Grid(Path directory, int count, Load load) throws IOException {
         this.directory = directory;
         this.load = load;
-        this.isClockSet = isClockSet;
         for (int i = 0; i < count; i++) {
             add();
         }
@@ -44,7 +42,7 @@ final class Grid implements AutoCloseable {
     Victim add() throws IOException {
         int number = nodes.size() + 1;
         List<String> join = nodes.stream().map(Victim::seed).toList();
-        Victim node = new Victim(directory.resolve("node" + number), number, join, load, isClockSet);
+        Victim node = new Victim(directory.resolve("node" + number), number, join, load);
         nodes.add(node);
         return node;
     }

@@ -56,6 +56,11 @@ final class Schedule {
             return new Step(fault, node, moment, acknowledgements, delayMs, holdMs, snapshotEvery, other);
         }
 
+        /** Another fault in its place, while nobody joins or leaves. */
+        Step as(Fault other) {
+            return new Step(other, node, moment, acknowledgements, delayMs, holdMs, snapshotEvery, Churn.NONE);
+        }
+
         @Override
         public String toString() {
             String when = fault == Fault.KILL ? " " + moment : "";

@@ -29,6 +29,8 @@ final class Trial implements AutoCloseable {
     private final Selectors selectors = new Selectors();
     private final boolean isForgetting;
     private long healedNanos;
+    /** Since then until all were seen to be equal; judging the history comes behind that, and takes longer as it grows. */
+    private Duration equal = Duration.ZERO;
 
     /**
      * What became of a fault.
@@ -48,11 +50,10 @@ final class Trial implements AutoCloseable {
             Duration equal,
             List<String> figures) {}
 
-    /** @param isClockSet whether a fault is to set the clock of a node */
-    Trial(Path directory, int nodes, Load load, boolean isClockSet, long seed) throws IOException {
+    Trial(Path directory, int nodes, Load load, long seed) throws IOException {
         isForgetting = load.retention().isPresent();
         checker = new Checker(isForgetting);
-        grid = new Grid(directory, nodes, load, isClockSet);
+        grid = new Grid(directory, nodes, load);
         clients = new Clients(nodes, load, seed);
         faults = new Making(grid, clients);
     }
@@ -97,13 +98,28 @@ final class Trial implements AutoCloseable {
     /** Makes a fault under load, heals it, and checks; then the clients go on. */
     Outcome step(Schedule.Step step) throws IOException, InterruptedException {
         try {
-            return make(step);
+            return make(step, fitClocks(step));
         } catch (IllegalStateException e) {
             throw new IllegalStateException(e.getMessage() + "\n" + grid.output(), e);
         }
     }
 
-    private Outcome make(Schedule.Step step) throws IOException, InterruptedException {
+    /**
+     * Starts the nodes again with faked clocks before one is to be set, all, so that it may be that of a leader; and without before they
+     * are timed, as it makes them slow. Gives what was found behind that.
+     */
+    private List<String> fitClocks(Schedule.Step step) throws IOException, InterruptedException {
+        boolean isFaked = grid.nodes().getFirst().clock().isUsed();
+        if (isFaked ? !step.fault().isAboutMembers() : !step.fault().setsClock()) {
+            return List.of();
+        }
+        grid.nodes().forEach(node -> node.clock().use(!isFaked));
+        return make(step.as(grid.isOne() ? Fault.TERM : Fault.ROLLING), List.of()).faults().stream()
+                .map(finding -> finding + ", behind the restart that came first")
+                .toList();
+    }
+
+    private Outcome make(Schedule.Step step, List<String> foundBefore) throws IOException, InterruptedException {
         history().listen();
         clients.holds().listen();
         clients.awaitAcknowledgements(step.acknowledgements());
@@ -123,14 +139,14 @@ final class Trial implements AutoCloseable {
             clients.settle();
         }
         history().hold();
-        List<String> found = check(areAllNew ? Checker.Stores.RESTARTED : Checker.Stores.SAME);
+        List<String> found = new ArrayList<>(foundBefore);
+        found.addAll(check(areAllNew ? Checker.Stores.RESTARTED : Checker.Stores.SAME));
         if (leastLive.orElse(0) < liveMin(step)) {
             found.add("placement: " + sampler.seen());
         }
         if (step.fault() != Fault.KILL_ALL) { // those who start at once may begin apart, and give way
             found.addAll(tooManyEnded(step, downings));
         }
-        Duration equal = sinceHealed();
         checkSelections(found);
         found.addAll(faults.takeFindings());
         history().goOn();
@@ -181,9 +197,10 @@ final class Trial implements AutoCloseable {
     }
 
     /** A node that joins or leaves takes one replica of a partition for a while, and one that fails another. */
-    private static int liveMin(Schedule.Step step) {
+    private int liveMin(Schedule.Step step) {
         return switch (step.fault()) {
             case SCALE, SCALE_AT_ONCE -> LIVE_MIN;
+            case TERM, ROLLING, AWAY -> grid.nodes().size() > LIVE_MIN ? LIVE_MIN : 0; // it waits for what moves
             case KILL_ALL, KILL_TWO, HALVES, HALVES_9, ONE_WAY -> 0; // more than one node may go
             case KILL_STAGGERED -> step.churn() == Schedule.Churn.NONE ? 1 : 0;
             default -> step.churn() == Schedule.Churn.NONE ? 0 : LIVE_MIN - 1;
@@ -216,9 +233,10 @@ final class Trial implements AutoCloseable {
             Thread.sleep(20);
             unequal = observe(nodes);
         }
+        equal = sinceHealed();
         List<String> found = new ArrayList<>(unequal);
         if (isLate && unequal.isEmpty()) {
-            found.add(FaultsRun.LATE + "nodes and clients were equal after " + sinceHealed() + " only");
+            found.add(FaultsRun.LATE + "nodes and clients were equal after " + equal + " only");
         }
         if (nodes.size() == grid.nodes().size()) {
             found.addAll(checker.check(clients.history().copy(), nodes, grid.isOne() ? stores : Checker.Stores.ANY));

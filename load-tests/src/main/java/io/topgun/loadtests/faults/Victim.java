@@ -54,10 +54,10 @@ final class Victim implements AutoCloseable {
     private int downings;
 
     /** The node of a number from 1 on, that joins these members at its start, or nobody. */
-    Victim(Path directory, int number, List<String> join, Load load, boolean isClockSet) throws IOException {
+    Victim(Path directory, int number, List<String> join, Load load) throws IOException {
         this.number = number;
         this.directory = Files.createDirectories(directory);
-        this.clock = new FakeClock(directory, isClockSet);
+        this.clock = new FakeClock(directory);
         this.httpPort = freePort(PORTS_FROM);
         this.clusterPort = freePort(httpPort + 1);
         this.join = List.copyOf(join);

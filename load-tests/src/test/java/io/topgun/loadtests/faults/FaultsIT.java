@@ -37,7 +37,7 @@ final class FaultsIT {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         System.out.println("topgun.faults.seed=" + seed);
-        trial = new Trial(directory, 1, new Load(8, 0), true, seed);
+        trial = new Trial(directory, 1, new Load(8, 0), seed);
         trial.start(Duration.ZERO);
     }
 
