@@ -150,7 +150,7 @@ public final class Vacancies {
         List<NodeInfo> staying =
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         int hosts = (int) staying.stream().filter(isOpen).count();
-        if (hosts == 0) {
+        if (hosts == 0 && !staying.isEmpty()) {
             return List.of(); // as when sharding has not answered in time: that does not mean that none is wanted
         }
         List<Slot> missing = new ArrayList<>();
