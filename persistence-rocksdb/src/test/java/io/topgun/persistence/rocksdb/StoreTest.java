@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -308,6 +309,21 @@ class StoreTest {
         try (TestStore again = new TestStore(dir)) {
             await(again.append("p", 2, "b"));
             assertEquals(List.of("a", "b"), again.texts("p"));
+        }
+    }
+
+    @Test
+    void shouldGoReadOnlyWhenAFlushFailsBehindTheLastCommit() throws IOException {
+        try (TestSystem system = new TestSystem(dir, RocksPersistence.CONFIG + ".write-buffer = 1 MiB")) {
+            JournalProbe journal = new JournalProbe(system, "p");
+            journal.write(List.of(JournalProbe.atomic(journal.event(1, "a".repeat(2 << 20)))));
+            for (int number = 0; number < 100; number++) { // no table can be made, but a log can
+                Files.createDirectory(dir.resolve("db").resolve(String.format(Locale.ROOT, "%06d.sst", number)));
+            }
+            assertTrue(system.persistence().health().isWritable());
+            journal.writeTexts(2, 2); // finds the memtable full
+            Awaitility.await().until(() -> !system.persistence().health().isWritable());
+            assertTrue(system.persistence().failure().orElseThrow().contains("a flush or compaction"));
         }
     }
 
