@@ -68,6 +68,9 @@
     <excludedGroups>slow</excludedGroups>
     <!-- For all the tests that one JVM runs. -->
     <test.seconds>600</test.seconds>
+    <!-- JVMs side by side, for tests that wait most of the time. -->
+    <test.forks.some>2</test.forks.some>
+    <test.forks.many>4</test.forks.many>
     <!-- Where a started node is found by the tests that run a real process. -->
     <topgun.root>${maven.multiModuleProjectDirectory}</topgun.root>
   </properties>
@@ -469,10 +472,16 @@
       </build>
     </profile>
     <profile>
-      <id>format-skipped</id>
+      <id>old-jdk</id>
       <activation>
         <jdk>(,21)</jdk>
       </activation>
+      <properties>
+        <!-- To share tests among several JVMs Surefire loads their classes in Maven's own, which cannot read them. -->
+        <test.forks.some>1</test.forks.some>
+        <test.forks.many>1</test.forks.many>
+        <test.seconds>1800</test.seconds>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -126,7 +126,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>4</forkCount>
+          <forkCount>${test.forks.many}</forkCount>
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
@@ -135,7 +135,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks.some}</forkCount>
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>

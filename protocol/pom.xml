@@ -42,7 +42,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks.some}</forkCount>
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
