@@ -87,6 +87,7 @@ final class Node {
     private final InHand inHand = new InHand();
     private final Selections selections = new Selections();
     private final RocksPersistence store;
+    private final Path storeDir;
     private final Incarnations incarnations;
     private final Membership membership;
     private final DistributedDirectory directory;
@@ -127,8 +128,8 @@ final class Node {
         system = ActorSystem.create(Behaviors.empty(), settings.cluster().name(), config);
         vitals = Vitals.of(system);
         store = RocksPersistence.get(system);
-        String storeDir = settings.config().getString(RocksPersistence.CONFIG + ".dir");
-        incarnations = StoredPartitions.begin(store, Path.of(storeDir, "incarnations"));
+        storeDir = Path.of(settings.config().getString(RocksPersistence.CONFIG + ".dir"));
+        incarnations = StoredPartitions.begin(store, storeDir.resolve("incarnations"));
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store));
         space = new DiskSpace(settings.dataDir().toFile());
@@ -199,6 +200,7 @@ final class Node {
                 .bind(system, settings.httpHost(), settings.httpPort())
                 .thenCompose(address -> StoredPartitions.find(system)
                         .thenCompose(stored -> {
+                            StoredPartitions.logIfNew(store, storeDir, stored);
                             directory.tell(settings.url(address.getPort()), stored);
                             startReplicas(settings, peers, hub);
                             join(settings.cluster(), stored.isEmpty());

@@ -54,6 +54,15 @@ public final class StoredPartitions {
                 });
     }
 
+    /** Who has mistyped the directory, or whose volume is not mounted, is to learn it from the log and not from the users. */
+    public static void logIfNew(RocksPersistence store, Path dir, Map<Integer, ReplicaState> found) {
+        if (found.isEmpty()) {
+            LOG.info("The store in {} is empty", dir.toAbsolutePath());
+        } else if (store.incarnation() == 1) {
+            LOG.info("The store in {} is a copy, and from now on a store of its own", dir.toAbsolutePath());
+        }
+    }
+
     /**
      * Notes in a file where the logs end that this incarnation of the store begins with; before any replica runs, and not on the thread
      * of an actor.
