@@ -70,8 +70,8 @@ class BackupIT {
             copy(Path.of(made.group(2)), copy);
             try (NodeProcess again = NodeProcess.start(copy, "")) {
                 assertEquals(List.of(), SteadyWriter.lost(again.port(), "steady", before));
-                assertTrue(node.output().contains("store is empty"), node.output());
-                assertTrue(again.output().contains("store is a copy, and"), again.output());
+                assertTrue(node.output().contains(" is empty"), node.output());
+                assertTrue(again.output().contains(" marked as restored"), again.output());
             }
         }
     }

@@ -54,12 +54,12 @@ public final class StoredPartitions {
                 });
     }
 
-    /** Who has mistyped the directory, or whose volume is not mounted, is to learn it from the log and not from the users. */
+    /** Logs that a store is empty or another one now: who has mistyped the directory is not to learn that from the users. */
     public static void logIfNew(RocksPersistence store, Path dir, Map<Integer, ReplicaState> found) {
         if (found.isEmpty()) {
             LOG.info("The store in {} is empty", dir.toAbsolutePath());
         } else if (store.incarnation() == 1) {
-            LOG.info("The store in {} is a copy, and from now on a store of its own", dir.toAbsolutePath());
+            LOG.info("The store in {} was marked as restored, and is another store from now on", dir.toAbsolutePath());
         }
     }
 
