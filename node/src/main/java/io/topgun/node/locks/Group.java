@@ -54,8 +54,6 @@ final class Group {
 
     /** Of two changes of voters at a time the second fails, and has another one lead. */
     private final AtomicBoolean isAdjusting = new AtomicBoolean();
-    /** Groups that are founded, as their leader said: one without a vote has no log that would tell. */
-    private final Set<UUID> founded = ConcurrentHashMap.newKeySet();
 
     Group(Path dir, long storeId, Directory directory, LockPost post) {
         this.dir = dir;
@@ -131,10 +129,10 @@ final class Group {
 
     /** Takes part in a group, unless this node is in one that goes on instead; gives the one that it is in then. */
     private synchronized LockPost.Part accept(Standing invited, boolean votes) throws IOException {
-        if (invited.hasDecided()) {
-            founded.add(invited.id());
-        }
         Standing taken = take(invited, votes);
+        if (invited.hasDecided() && taken.id().equals(invited.id())) {
+            taken.keepDecided(dir);
+        }
         return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
     }
 
@@ -150,6 +148,9 @@ final class Group {
             return invited;
         }
         Standing own = (here.isAlive() ? here : again(here)).standing();
+        if (!own.id().equals(invited.id()) && !invited.hasDecided() && own.isKeptDecided(dir)) {
+            return own.decided(); // else the other would begin to once all have come, beside this one
+        }
         if (own.id().equals(invited.id()) || own.isBefore(invited)) {
             return own;
         }
@@ -186,8 +187,8 @@ final class Group {
         }
         Raft deciding = here.get();
         boolean leads = deciding.isLeader(); // once: who comes to lead meanwhile has not looked whether all are here
-        boolean isFounding = !deciding.standing().hasDecided()
-                && (leads || (deciding.leader() == 0 && !founded.contains(deciding.id())));
+        Standing own = deciding.standing();
+        boolean isFounding = !own.hasDecided() && (leads || (deciding.leader() == 0 && !own.isKeptDecided(dir)));
         if (isFounding && !areAllHere(deciding)) {
             return completed(new LockAnswer.Unknown("not every node of the cluster answers"));
         }

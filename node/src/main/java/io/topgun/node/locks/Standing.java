@@ -25,6 +25,7 @@ import org.apache.ratis.util.FileUtils;
  */
 record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
     private static final String FOUNDERS = "founders";
+    private static final String DECIDED = "decided";
 
     static Standing found(Set<Long> founders) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -35,6 +36,10 @@ record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
     /** Whether this one goes on where there are two: one that has decided something does, or else the older one. */
     boolean isBefore(Standing other) {
         return hasDecided == other.hasDecided ? id.compareTo(other.id) < 0 : hasDecided;
+    }
+
+    Standing decided() {
+        return new Standing(id, founders, true);
     }
 
     /** Where a node keeps what is the group's. */
@@ -52,6 +57,17 @@ record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
                 new AtomicFileOutputStream(own.resolve(FOUNDERS).toFile())) {
             file.write(out.toByteArray());
         }
+    }
+
+    /** Remembers that another node has said that the group has decided: one without a vote has no log that would tell. */
+    void keepDecided(Path dir) throws IOException {
+        if (!isKeptDecided(dir)) {
+            new AtomicFileOutputStream(in(dir).resolve(DECIDED).toFile()).close();
+        }
+    }
+
+    boolean isKeptDecided(Path dir) {
+        return Files.exists(in(dir).resolve(DECIDED));
     }
 
     void forget(Path dir) throws IOException {

@@ -17,13 +17,16 @@ import io.topgun.node.cluster.Replicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /** The locks of a real node, of whose cluster the test tells it. */
 class LocksTest {
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+
     private final ActorTestKit kit = ActorTestKit.create();
     private final NodeInfo self = node(kit.system().address().toString(), 1, false);
     private final Told directory = new Told();
@@ -91,7 +96,7 @@ class LocksTest {
     /** Its disk is not to be deleted then. */
     @Test
     void shouldSayThatItIsNeededWhenItLeavesAndNobodyHasTakenItsVote() {
-        Group unasked = new Group(dir.resolve("none"), 1, directory, new LockPost(kit.system(), directory));
+        Group unasked = group(dir.resolve("none"));
         assertTrue(unasked.retire(0).toCompletableFuture().join());
 
         Locks locks = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId());
@@ -116,6 +121,71 @@ class LocksTest {
 
         assertEquals(Optional.empty(), locks.whyNotReady());
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
+    }
+
+    /** The founder of that one was cut off before all had come; once all whom it sees do, it gives what the other has given. */
+    @Test
+    void shouldNotLeaveAGroupThatHasDecidedForAnOlderOneThatHasNotThoughItHasNoVote() throws IOException {
+        Standing abandoned = new Standing(new UUID(1, 1), Set.of(3L), false);
+        Standing deciding = new Standing(new UUID(2, 2), Set.of(2L), true);
+        Group group = group(dir.resolve("first"));
+        assertEquals(deciding.id(), invite(group, deciding));
+
+        assertEquals(deciding.id(), invite(group, abandoned));
+
+        Group restarted = group(copy(dir.resolve("first"), dir.resolve("second")));
+        assertEquals(deciding.id(), invite(restarted, abandoned));
+    }
+
+    @Test
+    void shouldGiveUpFoundingAGroupForGoodWhenANodeWithoutAVoteKnowsOfOneThatHasDecided() throws IOException {
+        LockPost post = new LockPost(kit.system(), directory);
+        Group voteless = group(dir.resolve("voteless"));
+        post.open(voteless::receive);
+        invite(voteless, new Standing(new UUID(2, 2), Set.of(2L), true));
+        new Standing(new UUID(1, 1), Set.of(4L), false).keep(dir.resolve("inviting"));
+        Group inviting = new Group(dir.resolve("inviting"), 3, directory, post);
+        directory.othersAre(node(self.id().address(), 3, false));
+        TestProbe<LockAnswer> answers = kit.createTestProbe();
+
+        inviting.receive(new LockPost.Ask(new LockRequest.Acquire("a", "me", 1_000, false), 0, answers.ref()));
+
+        assertInstanceOf(LockAnswer.Unknown.class, answers.receiveMessage(ANSWER_WITHIN));
+        assertEquals(
+                new UUID(2, 2),
+                Standing.kept(dir.resolve("inviting")).orElseThrow().id());
+    }
+
+    /** It has nothing of the first one that would be lost, and the others need its vote. */
+    @Test
+    void shouldFollowWhoDecidesWhenItHasNoVote() {
+        Group group = group(dir);
+        Standing earlier = new Standing(new UUID(1, 1), Set.of(2L), true);
+        assertEquals(earlier.id(), invite(group, earlier));
+
+        Standing later = new Standing(new UUID(2, 2), Set.of(3L), true);
+        assertEquals(later.id(), invite(group, later));
+    }
+
+    private Group group(Path own) {
+        return new Group(own, self.storeId(), directory, new LockPost(kit.system(), directory));
+    }
+
+    /** Gives the group in which it is then. */
+    private UUID invite(Group group, Standing to) {
+        TestProbe<LockPost.Part> answers = kit.createTestProbe();
+        group.receive(new LockPost.Invite(to, false, answers.ref()));
+        return answers.receiveMessage(ANSWER_WITHIN).group().id();
+    }
+
+    /** Ratis lets one server at a time have a directory. */
+    private static Path copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+        return to;
     }
 
     /** Who was given up may be the other half, and found a group there. */
