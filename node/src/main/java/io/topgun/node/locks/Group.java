@@ -5,7 +5,6 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -26,29 +25,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's place among those who decide about locks. There is a group once somebody has asked for a lock: then the first node founds it and
- * invites all others, and nothing is decided before all have come. Each remembers it on its disk, so it is founded once. Should there be two
- * all the same, as where a node that lost its disk was started before the others, one ends.
+ * invites all others, and nothing is decided before all have come and noted that it may be. Each remembers it ({@link Seat}), so it is founded
+ * once. Should there be two all the same, as where a node that lost its disk was started before the others, one ends.
  */
 final class Group {
     private static final Logger LOG = LoggerFactory.getLogger(Group.class);
 
     private static final long LOOK_AGAIN_MS = 100;
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
     /** A change of voters that failed may have had another one lead, and everybody wait for that. */
     private static final long CHANGE_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Path dir;
+    private final Seat seat;
     private final long storeId;
     private final Directory directory;
     private final LockPost post;
     private final Census census = new Census();
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("locks-", 0).factory());
-    private volatile Optional<Raft> raft = Optional.empty();
-    private long notBeforeNanos = System.nanoTime();
-    private long pauseNanos = PAUSE_NANOS;
-    private volatile long noChangeBeforeNanos = notBeforeNanos;
+    private volatile long noChangeBeforeNanos = System.nanoTime();
     /** Groups that nobody leads, each told of once. */
     private final Set<UUID> remains = ConcurrentHashMap.newKeySet();
 
@@ -56,7 +50,7 @@ final class Group {
     private final AtomicBoolean isAdjusting = new AtomicBoolean();
 
     Group(Path dir, long storeId, Directory directory, LockPost post) {
-        this.dir = dir;
+        this.seat = new Seat(dir, storeId, post);
         this.storeId = storeId;
         this.directory = directory;
         this.post = post;
@@ -66,42 +60,9 @@ final class Group {
     /** Takes part again in the group of which this node was when it ended. */
     void resume() {
         try {
-            takePart(false);
+            seat.resume();
         } catch (IOException | RuntimeException e) {
-            LOG.error("This node has no part in locks until {} can be read", dir, e);
-        }
-    }
-
-    /** What it was in comes first: to found another group because that cannot be read would give its locks to others. */
-    private synchronized Optional<Raft> takePart(boolean founds) throws IOException {
-        if (raft.isEmpty()) {
-            Optional<Standing> kept = Standing.kept(dir);
-            if (kept.isPresent()) {
-                join(kept.get());
-            } else if (founds) {
-                join(Standing.found(Voters.next(Set.of(), directory.view()).orElse(Set.of(storeId))));
-            }
-        }
-        return raft;
-    }
-
-    /** Each try that fails keeps a thread of Ratis, and everybody asks for one. */
-    private Raft join(Standing group) throws IOException {
-        if (System.nanoTime() - notBeforeNanos < 0) {
-            throw new IOException("The log of locks could not be opened a moment ago");
-        }
-        group.keep(dir);
-        try {
-            Raft joined = Raft.start(dir, storeId, group, post);
-            raft = Optional.of(joined);
-            pauseNanos = PAUSE_NANOS;
-            return joined;
-        } catch (IOException | RuntimeException e) {
-            long pauseS = TimeUnit.NANOSECONDS.toSeconds(pauseNanos);
-            LOG.warn("No part in locks for {} s, as {} cannot be opened: {}", pauseS, dir, e.toString());
-            notBeforeNanos = System.nanoTime() + pauseNanos;
-            pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
-            throw e;
+            LOG.error("This node has no part in locks until {} can be read", seat.dir(), e);
         }
     }
 
@@ -117,54 +78,15 @@ final class Group {
     }
 
     private void handle(ClusterMessage message) throws IOException {
+        Optional<Raft> raft = seat.raft();
         switch (message) {
             case LockPost.Ask ask -> decideOrSay(ask.request(), ask.waitMs()).thenAccept(ask.replyTo()::tell);
-            case LockPost.Invite invite -> invite.replyTo().tell(accept(invite.group(), invite.votes()));
+            case LockPost.Invite invite -> invite.replyTo().tell(seat.accept(invite.group(), invite.votes()));
             case RaftPost.Question question
             when question.to() == storeId && raft.isPresent() ->
                 question.replyTo().tell(new RaftPost.Reply(raft.get().answer(question.kind(), question.request())));
             default -> LOG.debug("Not for this node: {}", message);
         }
-    }
-
-    /** Takes part in a group, unless this node is in one that goes on instead; gives the one that it is in then. */
-    private synchronized LockPost.Part accept(Standing invited, boolean votes) throws IOException {
-        Standing taken = take(invited, votes);
-        if (invited.hasDecided() && taken.id().equals(invited.id())) {
-            taken.keepDecided(dir);
-        }
-        return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
-    }
-
-    private Standing take(Standing invited, boolean votes) throws IOException {
-        if (!Files.exists(invited.in(dir))) {
-            takePart(false); // in what it was before, or in nothing while that cannot be read
-        }
-        if (raft.isEmpty()) {
-            return join(invited).standing();
-        }
-        Raft here = raft.get();
-        if (here.id().equals(invited.id()) && (here.isAlive() || !votes)) {
-            return invited;
-        }
-        Standing own = (here.isAlive() ? here : again(here)).standing();
-        if (!own.id().equals(invited.id()) && !invited.hasDecided() && own.isKeptDecided(dir)) {
-            return own.decided(); // else the other would begin to once all have come, beside this one
-        }
-        if (own.id().equals(invited.id()) || own.isBefore(invited)) {
-            return own;
-        }
-        LOG.warn("Another group decides about locks from now on; what this node's gave is void");
-        raft.get().close();
-        raft = Optional.empty();
-        own.forget(dir);
-        return join(invited).standing();
-    }
-
-    /** One whose vote was not wanted for a while has ended. */
-    private Raft again(Raft ended) throws IOException {
-        ended.close();
-        return join(Standing.kept(dir).orElseThrow());
     }
 
     private CompletionStage<LockAnswer> decideOrSay(LockRequest request, long waitMs) {
@@ -181,15 +103,13 @@ final class Group {
 
     /** Answers if this node decides; waits so long for a lock that another owner has. */
     private CompletionStage<LockAnswer> decide(LockRequest request, long waitMs) throws IOException {
-        Optional<Raft> here = takePart(raft.isEmpty() && mayFound());
+        Optional<Raft> here = seat.raft().isEmpty() && mayFound() ? Optional.of(found()) : seat.resume();
         if (here.isEmpty()) {
             return completed(new LockAnswer.Elsewhere(first().storeId()));
         }
         Raft deciding = here.get();
         boolean leads = deciding.isLeader(); // once: who comes to lead meanwhile has not looked whether all are here
-        Standing own = deciding.standing();
-        boolean isFounding = !own.hasDecided() && (leads || (deciding.leader() == 0 && !own.isKeptDecided(dir)));
-        if (isFounding && !areAllHere(deciding)) {
+        if (!isFounded(deciding, leads)) {
             return completed(new LockAnswer.Unknown("not every node of the cluster answers"));
         }
         return leads
@@ -218,17 +138,39 @@ final class Group {
         return view.isComplete() && first().storeId() == storeId && census.isMajority(view);
     }
 
+    private Raft found() throws IOException {
+        return seat.found(Voters.next(Set.of(), directory.view()).orElse(Set.of(storeId)));
+    }
+
+    /**
+     * Does this node's part before the first decision; returns whether nobody failed it. First all have to come, which they may take back for an
+     * older group. Then the leader has all note that it decides: one without a vote has no log that would tell.
+     */
+    private boolean isFounded(Raft here, boolean leads) throws IOException {
+        Standing own = here.standing();
+        if (own.hasDecided() || (!leads && here.leader() != 0)) {
+            return true;
+        }
+        ClusterView view = directory.view(); // one for both: who was not asked the first time may know of another group
+        if (!seat.isKeptDecided(own) && !allCome(own, here.voters(), view)) {
+            return false;
+        }
+        return !leads || (seat.keepDecided(own) && allCome(own.decided(), here.voters(), view));
+    }
+
+    private boolean allCome(Standing group, Set<Long> voters, ClusterView view) throws IOException {
+        Set<Long> all = view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
+        return view.isComplete() && invite(group, voters, view).containsAll(all);
+    }
+
     private NodeInfo first() {
         return directory.view().nodes().getFirst();
     }
 
     /** Invites all nodes, each time, as one may have ended, or lost its disk; gives those that take part, by their stores. */
-    private Set<Long> invite(Raft inviting) throws IOException {
-        Standing group = inviting.standing();
-        List<NodeInfo> others = directory.view().nodes().stream()
-                .filter(node -> node.storeId() != storeId)
-                .toList();
-        Set<Long> voters = inviting.voters();
+    private Set<Long> invite(Standing group, Set<Long> voters, ClusterView view) throws IOException {
+        List<NodeInfo> others =
+                view.nodes().stream().filter(node -> node.storeId() != storeId).toList();
         List<CompletableFuture<LockPost.Part>> answers = others.stream()
                 .map(node -> post.invite(node, group, voters.contains(node.storeId())))
                 .toList();
@@ -252,7 +194,7 @@ final class Group {
         // left of a group.
         boolean isOne = there.group().id().equals(group.id());
         if (!isOne && (there.isLed() || !group.hasDecided())) {
-            accept(there.group(), true);
+            seat.accept(there.group(), true);
         } else if (!isOne && remains.add(there.group().id())) {
             LOG.warn(
                     "A node has no vote, as it is in a group that nobody leads: DATA/locks/*/{}",
@@ -261,22 +203,16 @@ final class Group {
         return isOne;
     }
 
-    private boolean areAllHere(Raft founded) throws IOException {
-        ClusterView view = directory.view();
-        Set<Long> all = view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
-        return view.isComplete() && invite(founded).containsAll(all);
-    }
-
     /** Where this node decides, has those vote who should; to be called again and again. */
     void watch() {
-        if (raft.isPresent() && isAdjusting.compareAndSet(false, true)) {
+        if (seat.raft().isPresent() && isAdjusting.compareAndSet(false, true)) {
             threads.execute(this::tryToAdjust);
         }
     }
 
     private void tryToAdjust() {
         try {
-            adjust(revived());
+            adjust(seat.revived());
         } catch (IOException | RuntimeException e) {
             LOG.debug("Voters stay as they are", e); // looked at again in a moment
         } finally {
@@ -286,6 +222,7 @@ final class Group {
 
     int votersThere() {
         try {
+            Optional<Raft> raft = seat.raft();
             Set<Long> voters = raft.isPresent() ? raft.get().voters() : Set.of();
             return (int) directory.view().nodes().stream()
                     .filter(node -> node.isReachable() && voters.contains(node.storeId()))
@@ -295,18 +232,12 @@ final class Group {
         }
     }
 
-    /** Who decides alone has nobody to invite it again. */
-    private synchronized Raft revived() throws IOException {
-        Raft here = raft.orElseThrow();
-        return here.isToBeginAgain() || (!here.isAlive() && here.voters().equals(Set.of(storeId))) ? again(here) : here;
-    }
-
     private void adjust(Raft here) throws IOException {
         here.giveWayIfStuck();
         if (!here.isLeader() || !here.standing().hasDecided()) {
             return;
         }
-        Set<Long> present = invite(here);
+        Set<Long> present = invite(here.standing(), here.voters(), directory.view());
         Set<Long> voters = here.voters();
         ClusterView view = directory.view();
         List<NodeInfo> nodes = view.nodes().stream()
@@ -354,24 +285,25 @@ final class Group {
 
     /** Has others decide, as this node cannot write. */
     void stepDown() {
-        raft.ifPresent(here -> threads.execute(() -> {
-            try {
-                here.stepDown();
-            } catch (IOException | RuntimeException e) {
-                LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
-            }
-        }));
+        seat.raft()
+                .ifPresent(here -> threads.execute(() -> {
+                    try {
+                        here.stepDown();
+                    } catch (IOException | RuntimeException e) {
+                        LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
+                    }
+                }));
     }
 
     private boolean tryToRetire(long patienceNanos) {
         boolean isDispensable = false;
         try {
-            if (raft.isEmpty()) {
-                return Standing.kept(dir).isEmpty(); // else it may have a vote, and has not come to take part yet
+            if (seat.raft().isEmpty()) {
+                return !seat.isKept(); // else it may have a vote, and has not come to take part yet
             }
             Set<Long> voters = awaitOtherVoters(patienceNanos);
             isDispensable = !voters.contains(storeId) || Voters.areEnough(voters, directory.view());
-            raft.orElseThrow().handOn(Voters.staying(voters, directory.view()));
+            seat.raft().orElseThrow().handOn(Voters.staying(voters, directory.view()));
         } catch (IOException | RuntimeException e) {
             LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
         } catch (InterruptedException e) {
@@ -381,14 +313,14 @@ final class Group {
     }
 
     private Set<Long> awaitOtherVoters(long patienceNanos) throws IOException, InterruptedException {
-        Set<Long> voters = raft.orElseThrow().voters();
+        Set<Long> voters = seat.raft().orElseThrow().voters();
         long untilNanos = System.nanoTime() + patienceNanos;
         while (!Voters.areEnough(voters, directory.view()) && System.nanoTime() < untilNanos) {
             watch();
             do { // amid a change the voters are those that are not agreed on yet
                 TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
             } while (isAdjusting.get() && System.nanoTime() < untilNanos);
-            Set<Long> now = raft.orElseThrow().voters();
+            Set<Long> now = seat.raft().orElseThrow().voters();
             untilNanos = now.equals(voters) ? untilNanos : System.nanoTime() + patienceNanos;
             voters = now;
         }

@@ -14,14 +14,13 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.apache.ratis.util.AtomicFileOutputStream;
-import org.apache.ratis.util.FileUtils;
 
 /**
  * A group as a node knows it.
  *
  * @param id greater than those of groups founded before, as far as clocks agree
  * @param founders who voted at first, by their stores; all have to begin with the same
- * @param hasDecided whether it has decided something that this node knows
+ * @param hasDecided whether it has decided something that this node knows; in an invitation also that it is about to
  */
 record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
     private static final String FOUNDERS = "founders";
@@ -59,7 +58,11 @@ record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
         }
     }
 
-    /** Remembers that another node has said that the group has decided: one without a vote has no log that would tell. */
+    boolean isKept(Path dir) {
+        return Files.exists(in(dir).resolve(FOUNDERS));
+    }
+
+    /** Remembers that a leader of the group has decided, or is about to. */
     void keepDecided(Path dir) throws IOException {
         if (!isKeptDecided(dir)) {
             new AtomicFileOutputStream(in(dir).resolve(DECIDED).toFile()).close();
@@ -70,11 +73,12 @@ record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
         return Files.exists(in(dir).resolve(DECIDED));
     }
 
-    void forget(Path dir) throws IOException {
-        FileUtils.deleteFully(in(dir));
+    /** Its log and its vote stay: should the group take this node back, others count on what it has agreed to. */
+    void leave(Path dir) throws IOException {
+        Files.deleteIfExists(in(dir).resolve(FOUNDERS));
     }
 
-    /** The one that was kept; of two, as where one was being forgotten, the older. */
+    /** The one that was kept; of two, as where one was being left, the older. */
     static Optional<Standing> kept(Path dir) throws IOException {
         if (!Files.exists(dir)) {
             return Optional.empty();

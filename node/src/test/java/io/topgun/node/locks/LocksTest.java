@@ -3,8 +3,10 @@ package io.topgun.node.locks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -27,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,7 @@ class LocksTest {
     private final NodeInfo self = node(kit.system().address().toString(), 1, false);
     private final Told directory = new Told();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Locks.class);
+    private final Logger seatLogger = (Logger) LoggerFactory.getLogger(Seat.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @TempDir
@@ -81,11 +85,13 @@ class LocksTest {
     void listen() {
         log.start();
         logger.addAppender(log);
+        seatLogger.addAppender(log);
     }
 
     @AfterEach
     void stop() {
         logger.detachAppender(log);
+        seatLogger.detachAppender(log);
         kit.shutdownTestKit();
     }
 
@@ -146,11 +152,9 @@ class LocksTest {
         new Standing(new UUID(1, 1), Set.of(4L), false).keep(dir.resolve("inviting"));
         Group inviting = new Group(dir.resolve("inviting"), 3, directory, post);
         directory.othersAre(node(self.id().address(), 3, false));
-        TestProbe<LockAnswer> answers = kit.createTestProbe();
 
-        inviting.receive(new LockPost.Ask(new LockRequest.Acquire("a", "me", 1_000, false), 0, answers.ref()));
+        assertInstanceOf(LockAnswer.Unknown.class, ask(inviting, "me"));
 
-        assertInstanceOf(LockAnswer.Unknown.class, answers.receiveMessage(ANSWER_WITHIN));
         assertEquals(
                 new UUID(2, 2),
                 Standing.kept(dir.resolve("inviting")).orElseThrow().id());
@@ -165,6 +169,76 @@ class LocksTest {
 
         Standing later = new Standing(new UUID(2, 2), Set.of(3L), true);
         assertEquals(later.id(), invite(group, later));
+    }
+
+    /** Its leader may be cut off from then on. */
+    @Test
+    void shouldHaveANodeWithoutAVoteStayFromTheMomentThatTheFirstLockIsGiven() {
+        Group voteless = group(dir.resolve("voteless"));
+        Group leader = leaderOf(voteless);
+
+        awaitAnswer(leader, "me", LockAnswer.Held.class);
+
+        Standing abandoned = new Standing(new UUID(1, 1), Set.of(4L), false);
+        assertNotEquals(abandoned.id(), invite(voteless, abandoned));
+    }
+
+    @Test
+    void shouldGiveNoFirstLockWhileANodeCannotNoteItAndHaveThatSaySoOnce() throws IOException {
+        Standing founded = Standing.found(Set.of(3L));
+        founded.keep(dir.resolve("leader"));
+        Path obstacle = founded.in(dir.resolve("voteless")).resolve("decided.tmp");
+        Files.createDirectories(obstacle.resolve("full"));
+        Group leader = leaderOf(group(dir.resolve("voteless")));
+
+        awaitAnswer(leader, "me", LockAnswer.Unknown.class);
+        assertInstanceOf(LockAnswer.Unknown.class, ask(leader, "me"));
+        assertEquals(
+                1,
+                log.list.stream().filter(line -> line.getLevel() == Level.WARN).count());
+
+        FileUtils.deleteFully(obstacle);
+        awaitAnswer(leader, "me", LockAnswer.Held.class);
+    }
+
+    /** Where two groups have decided, both invite it until one has ended. */
+    @Test
+    void shouldKnowWhatItAgreedToWhenAGroupThatItLeftTakesItBack() throws IOException {
+        Group voter = group(dir);
+        awaitAnswer(voter, "me", LockAnswer.Held.class);
+        Standing own = Standing.kept(dir).orElseThrow();
+        Standing older = new Standing(new UUID(1, 1), Set.of(2L), true);
+        assertEquals(older.id(), invite(voter, older));
+        assertEquals(older.id(), Standing.kept(dir).orElseThrow().id());
+
+        assertEquals(own.id(), invite(voter, own.decided()));
+
+        assertEquals(own.id(), Standing.kept(dir).orElseThrow().id());
+        awaitAnswer(voter, "another", LockAnswer.Taken.class);
+    }
+
+    /** The first of two nodes, which decides alone. */
+    private Group leaderOf(Group other) {
+        LockPost post = new LockPost(kit.system(), directory);
+        post.open(other::receive);
+        directory.view = new ClusterView(self.id(), List.of(node(self.id().address(), 3, false), self));
+        return new Group(dir.resolve("leader"), 3, directory, post);
+    }
+
+    private LockAnswer ask(Group group, String owner) {
+        TestProbe<LockAnswer> answers = kit.createTestProbe();
+        group.receive(new LockPost.Ask(new LockRequest.Acquire("a", owner, 300_000, false), 0, answers.ref()));
+        return answers.receiveMessage(ANSWER_WITHIN);
+    }
+
+    /** The first one of who has been elected. */
+    private void awaitAnswer(Group group, String owner, Class<? extends LockAnswer> expected) {
+        LockAnswer answer = kit.createTestProbe().awaitAssert(ANSWER_WITHIN, () -> {
+            LockAnswer given = ask(group, owner);
+            assertFalse(given instanceof LockAnswer.Elsewhere);
+            return given;
+        });
+        assertInstanceOf(expected, answer);
     }
 
     private Group group(Path own) {

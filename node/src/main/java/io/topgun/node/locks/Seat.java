@@ -1,0 +1,147 @@
+package io.topgun.node.locks;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** In which group this node is, one at most, as its disk remembers it; and for which other one it leaves that. */
+final class Seat {
+    private static final Logger LOG = LoggerFactory.getLogger(Seat.class);
+
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
+    private final Path dir;
+    private final long storeId;
+    private final RaftPost.Peers peers;
+    private volatile Optional<Raft> raft = Optional.empty();
+    private long notBeforeNanos = System.nanoTime();
+    private long pauseNanos = PAUSE_NANOS;
+    /** Invitations come every second; that they fail is said once. */
+    private boolean isSilent;
+
+    Seat(Path dir, long storeId, RaftPost.Peers peers) {
+        this.dir = dir;
+        this.storeId = storeId;
+        this.peers = peers;
+    }
+
+    Path dir() {
+        return dir;
+    }
+
+    Optional<Raft> raft() {
+        return raft;
+    }
+
+    /** Whether the disk tells of a group, in which this node may not take part yet. */
+    boolean isKept() throws IOException {
+        return Standing.kept(dir).isPresent();
+    }
+
+    /** Takes part again in the group of which this node was when it ended, if any. */
+    synchronized Optional<Raft> resume() throws IOException {
+        Optional<Standing> kept = raft.isEmpty() ? Standing.kept(dir) : Optional.empty();
+        if (kept.isPresent()) {
+            join(kept.get());
+        }
+        return raft;
+    }
+
+    /** What it was in comes first: to found another group because that cannot be read would give its locks to others. */
+    synchronized Raft found(Set<Long> founders) throws IOException {
+        return resume().isPresent() ? raft.orElseThrow() : join(Standing.found(founders));
+    }
+
+    /** Each try that fails keeps a thread of Ratis, and everybody asks for one. */
+    private Raft join(Standing group) throws IOException {
+        if (System.nanoTime() - notBeforeNanos < 0) {
+            throw new IOException("The log of locks could not be opened a moment ago");
+        }
+        group.keep(dir);
+        try {
+            Raft joined = Raft.start(dir, storeId, group, peers);
+            raft = Optional.of(joined);
+            pauseNanos = PAUSE_NANOS;
+            return joined;
+        } catch (IOException | RuntimeException e) {
+            long pauseS = TimeUnit.NANOSECONDS.toSeconds(pauseNanos);
+            LOG.warn("No part in locks for {} s, as {} cannot be opened: {}", pauseS, dir, e.toString());
+            notBeforeNanos = System.nanoTime() + pauseNanos;
+            pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+            throw e;
+        }
+    }
+
+    /** Takes part in a group, unless this node is in one that goes on instead; gives the one that it is in then. */
+    synchronized LockPost.Part accept(Standing invited, boolean votes) throws IOException {
+        try {
+            Standing taken = take(invited, votes);
+            if (invited.hasDecided()) {
+                keepDecided(invited);
+            }
+            isSilent = false;
+            return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
+        } catch (IOException e) {
+            if (!isSilent) {
+                LOG.warn("This node does not answer who decides about locks, because of {}: {}", dir, e.toString());
+            }
+            isSilent = true;
+            throw e;
+        }
+    }
+
+    /** Stays in a group from now on, unless another one has decided, too; returns whether it still is in it. */
+    synchronized boolean keepDecided(Standing group) throws IOException {
+        boolean isIn = raft.isPresent() && raft.get().id().equals(group.id());
+        if (isIn) {
+            group.keepDecided(dir);
+        }
+        return isIn;
+    }
+
+    boolean isKeptDecided(Standing group) {
+        return group.isKeptDecided(dir);
+    }
+
+    private Standing take(Standing invited, boolean votes) throws IOException {
+        if (!invited.isKept(dir)) {
+            resume(); // in what it was before, or in nothing while that cannot be read
+        }
+        if (raft.isEmpty()) {
+            return join(invited).standing();
+        }
+        Raft here = raft.get();
+        if (here.id().equals(invited.id()) && (here.isAlive() || !votes)) {
+            return invited;
+        }
+        Standing own = (here.isAlive() ? here : again(here)).standing();
+        if (!own.id().equals(invited.id()) && !invited.hasDecided() && isKeptDecided(own)) {
+            return own.decided(); // else the other would begin to once all have come, beside this one
+        }
+        if (own.id().equals(invited.id()) || own.isBefore(invited)) {
+            return own;
+        }
+        LOG.warn("Another group decides about locks from now on; what this node's gave is void");
+        raft.get().close();
+        raft = Optional.empty();
+        own.leave(dir);
+        return join(invited).standing();
+    }
+
+    /** Who decides alone has nobody to invite it again. */
+    synchronized Raft revived() throws IOException {
+        Raft here = raft.orElseThrow();
+        return here.isToBeginAgain() || (!here.isAlive() && here.voters().equals(Set.of(storeId))) ? again(here) : here;
+    }
+
+    /** One whose vote was not wanted for a while has ended. */
+    private Raft again(Raft ended) throws IOException {
+        ended.close();
+        return join(Standing.kept(dir).orElseThrow());
+    }
+}
