@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's place among those who decide about locks. There is a group once somebody has asked for a lock: then the first node founds it and
- * invites all others, and nothing is decided before all have come and noted that it may be. Each remembers it ({@link Seat}), so it is founded
+ * invites all others, and nothing is decided before all have come and noted that. Each remembers it ({@link Seat}), so it is founded
  * once. Should there be two all the same, as where a node that lost its disk was started before the others, one ends.
  */
 final class Group {
@@ -144,21 +144,25 @@ final class Group {
 
     /**
      * Does this node's part before the first decision; returns whether nobody failed it. First all have to come, which they may take back for an
-     * older group. Then the leader has all note that it decides: one without a vote has no log that would tell.
+     * older group. Then the leader has all note that they have.
      */
     private boolean isFounded(Raft here, boolean leads) throws IOException {
-        Standing own = here.standing();
-        if (own.hasDecided() || (!leads && here.leader() != 0)) {
+        Standing own = seat.standing(here);
+        // Without a leader others invite, too, or there might never be one. Not who has no vote and has noted it: that
+        // one never hears of a leader.
+        boolean invites =
+                leads || (here.leader() == 0 && (!own.isNoted() || here.voters().contains(storeId)));
+        if (own.hasDecided() || !invites) {
             return true;
         }
-        ClusterView view = directory.view(); // one for both: who was not asked the first time may know of another group
-        if (!seat.isKeptDecided(own) && !allCome(own, here.voters(), view)) {
-            return false;
+        if (leads && !own.isNoted()) {
+            return allCome(own, here.voters()) && seat.note(own) && allCome(own.noted(), here.voters());
         }
-        return !leads || (seat.keepDecided(own) && allCome(own.decided(), here.voters(), view));
+        return allCome(own, here.voters());
     }
 
-    private boolean allCome(Standing group, Set<Long> voters, ClusterView view) throws IOException {
+    private boolean allCome(Standing group, Set<Long> voters) throws IOException {
+        ClusterView view = directory.view();
         Set<Long> all = view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
         return view.isComplete() && invite(group, voters, view).containsAll(all);
     }

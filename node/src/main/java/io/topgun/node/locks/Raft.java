@@ -179,8 +179,10 @@ final class Raft implements AutoCloseable {
         return RaftGroupId.valueOf(group.id());
     }
 
+    /** As far as the log tells. */
     Standing standing() throws IOException {
-        return new Standing(group.id(), group.founders(), !machine.isNew() || hasLogged());
+        Standing founded = new Standing(group.id(), group.founders(), false, false);
+        return !machine.isNew() || hasLogged() ? founded.decided() : founded;
     }
 
     /** Behind a start the end of the log is applied only once there is a leader. */

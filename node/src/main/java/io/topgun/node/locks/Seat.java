@@ -81,8 +81,8 @@ final class Seat {
     synchronized LockPost.Part accept(Standing invited, boolean votes) throws IOException {
         try {
             Standing taken = take(invited, votes);
-            if (invited.hasDecided()) {
-                keepDecided(invited);
+            if (invited.isNoted() || invited.hasDecided()) {
+                note(invited);
             }
             isSilent = false;
             return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
@@ -95,17 +95,19 @@ final class Seat {
         }
     }
 
-    /** Stays in a group from now on, unless another one has decided, too; returns whether it still is in it. */
-    synchronized boolean keepDecided(Standing group) throws IOException {
+    /** Notes that all have come to a group, if this node still is in it; returns whether it is. */
+    synchronized boolean note(Standing group) throws IOException {
         boolean isIn = raft.isPresent() && raft.get().id().equals(group.id());
         if (isIn) {
-            group.keepDecided(dir);
+            group.note(dir);
         }
         return isIn;
     }
 
-    boolean isKeptDecided(Standing group) {
-        return group.isKeptDecided(dir);
+    /** By the log and by what this node has noted. */
+    Standing standing(Raft here) throws IOException {
+        Standing logged = here.standing();
+        return logged.isNotedIn(dir) ? logged.noted() : logged;
     }
 
     private Standing take(Standing invited, boolean votes) throws IOException {
@@ -113,16 +115,13 @@ final class Seat {
             resume(); // in what it was before, or in nothing while that cannot be read
         }
         if (raft.isEmpty()) {
-            return join(invited).standing();
+            return standing(join(invited));
         }
         Raft here = raft.get();
         if (here.id().equals(invited.id()) && (here.isAlive() || !votes)) {
             return invited;
         }
-        Standing own = (here.isAlive() ? here : again(here)).standing();
-        if (!own.id().equals(invited.id()) && !invited.hasDecided() && isKeptDecided(own)) {
-            return own.decided(); // else the other would begin to once all have come, beside this one
-        }
+        Standing own = standing(here.isAlive() ? here : again(here));
         if (own.id().equals(invited.id()) || own.isBefore(invited)) {
             return own;
         }
@@ -130,7 +129,7 @@ final class Seat {
         raft.get().close();
         raft = Optional.empty();
         own.leave(dir);
-        return join(invited).standing();
+        return standing(join(invited));
     }
 
     /** Who decides alone has nobody to invite it again. */

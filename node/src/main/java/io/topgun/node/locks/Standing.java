@@ -20,25 +20,38 @@ import org.apache.ratis.util.AtomicFileOutputStream;
  *
  * @param id greater than those of groups founded before, as far as clocks agree
  * @param founders who voted at first, by their stores; all have to begin with the same
- * @param hasDecided whether it has decided something that this node knows; in an invitation also that it is about to
+ * @param isNoted whether this node has been told, or tells, that all had come: the group may have decided something from then on
+ * @param hasDecided whether it has decided something that this node knows
  */
-record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
+record Standing(UUID id, Set<Long> founders, boolean isNoted, boolean hasDecided) {
+    /** One order for all: where two invite each other at once, only one gives way. */
+    private static final Comparator<Standing> PRECEDENCE =
+            Comparator.comparingInt(Standing::progress).reversed().thenComparing(Standing::id);
+
     private static final String FOUNDERS = "founders";
-    private static final String DECIDED = "decided";
+    private static final String NOTED = "decided";
 
     static Standing found(Set<Long> founders) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         long time = System.currentTimeMillis() << 16 | random.nextInt(1 << 16);
-        return new Standing(new UUID(time, random.nextLong()), founders, false);
+        return new Standing(new UUID(time, random.nextLong()), founders, false, false);
     }
 
-    /** Whether this one goes on where there are two: one that has decided something does, or else the older one. */
+    /** Whether this one goes on where there are two: the one that has come further does, or else the older one. */
     boolean isBefore(Standing other) {
-        return hasDecided == other.hasDecided ? id.compareTo(other.id) < 0 : hasDecided;
+        return PRECEDENCE.compare(this, other) < 0;
+    }
+
+    private int progress() {
+        return hasDecided ? 2 : isNoted ? 1 : 0;
+    }
+
+    Standing noted() {
+        return new Standing(id, founders, true, hasDecided);
     }
 
     Standing decided() {
-        return new Standing(id, founders, true);
+        return new Standing(id, founders, true, true);
     }
 
     /** Where a node keeps what is the group's. */
@@ -62,15 +75,15 @@ record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
         return Files.exists(in(dir).resolve(FOUNDERS));
     }
 
-    /** Remembers that a leader of the group has decided, or is about to. */
-    void keepDecided(Path dir) throws IOException {
-        if (!isKeptDecided(dir)) {
-            new AtomicFileOutputStream(in(dir).resolve(DECIDED).toFile()).close();
+    /** Remembers that all had come: a node without a vote has no log that would tell. */
+    void note(Path dir) throws IOException {
+        if (!isNotedIn(dir)) {
+            new AtomicFileOutputStream(in(dir).resolve(NOTED).toFile()).close();
         }
     }
 
-    boolean isKeptDecided(Path dir) {
-        return Files.exists(in(dir).resolve(DECIDED));
+    boolean isNotedIn(Path dir) {
+        return Files.exists(in(dir).resolve(NOTED));
     }
 
     /** Its log and its vote stay: should the group take this node back, others count on what it has agreed to. */
@@ -98,6 +111,6 @@ record Standing(UUID id, Set<Long> founders, boolean hasDecided) {
         for (int left = in.array(); left > 0; left--) {
             founders.add(in.integer());
         }
-        return new Standing(UUID.fromString(String.valueOf(group.getFileName())), founders, false);
+        return new Standing(UUID.fromString(String.valueOf(group.getFileName())), founders, false, false);
     }
 }

@@ -1,5 +1,6 @@
 package io.topgun.node.locks;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -132,8 +133,8 @@ class LocksTest {
     /** The founder of that one was cut off before all had come; once all whom it sees do, it gives what the other has given. */
     @Test
     void shouldNotLeaveAGroupThatHasDecidedForAnOlderOneThatHasNotThoughItHasNoVote() throws IOException {
-        Standing abandoned = new Standing(new UUID(1, 1), Set.of(3L), false);
-        Standing deciding = new Standing(new UUID(2, 2), Set.of(2L), true);
+        Standing abandoned = founded(1, 3);
+        Standing deciding = founded(2, 2).decided();
         Group group = group(dir.resolve("first"));
         assertEquals(deciding.id(), invite(group, deciding));
 
@@ -148,8 +149,8 @@ class LocksTest {
         LockPost post = new LockPost(kit.system(), directory);
         Group voteless = group(dir.resolve("voteless"));
         post.open(voteless::receive);
-        invite(voteless, new Standing(new UUID(2, 2), Set.of(2L), true));
-        new Standing(new UUID(1, 1), Set.of(4L), false).keep(dir.resolve("inviting"));
+        invite(voteless, founded(2, 2).decided());
+        founded(1, 4).keep(dir.resolve("inviting"));
         Group inviting = new Group(dir.resolve("inviting"), 3, directory, post);
         directory.othersAre(node(self.id().address(), 3, false));
 
@@ -164,10 +165,10 @@ class LocksTest {
     @Test
     void shouldFollowWhoDecidesWhenItHasNoVote() {
         Group group = group(dir);
-        Standing earlier = new Standing(new UUID(1, 1), Set.of(2L), true);
+        Standing earlier = founded(1, 2).decided();
         assertEquals(earlier.id(), invite(group, earlier));
 
-        Standing later = new Standing(new UUID(2, 2), Set.of(3L), true);
+        Standing later = founded(2, 3).decided();
         assertEquals(later.id(), invite(group, later));
     }
 
@@ -177,9 +178,9 @@ class LocksTest {
         Group voteless = group(dir.resolve("voteless"));
         Group leader = leaderOf(voteless);
 
-        awaitAnswer(leader, "me", LockAnswer.Held.class);
+        assertInstanceOf(LockAnswer.Held.class, decision(leader, "me"));
 
-        Standing abandoned = new Standing(new UUID(1, 1), Set.of(4L), false);
+        Standing abandoned = founded(1, 4);
         assertNotEquals(abandoned.id(), invite(voteless, abandoned));
     }
 
@@ -191,30 +192,57 @@ class LocksTest {
         Files.createDirectories(obstacle.resolve("full"));
         Group leader = leaderOf(group(dir.resolve("voteless")));
 
-        awaitAnswer(leader, "me", LockAnswer.Unknown.class);
-        assertInstanceOf(LockAnswer.Unknown.class, ask(leader, "me"));
-        assertEquals(
-                1,
-                log.list.stream().filter(line -> line.getLevel() == Level.WARN).count());
+        await().atMost(ANSWER_WITHIN).until(() -> ask(leader, "me") instanceof LockAnswer.Held || warnings() > 0);
 
+        assertInstanceOf(LockAnswer.Undecided.class, ask(leader, "me"));
+        assertEquals(1, warnings());
         FileUtils.deleteFully(obstacle);
-        awaitAnswer(leader, "me", LockAnswer.Held.class);
+        assertInstanceOf(LockAnswer.Held.class, decision(leader, "me"));
+    }
+
+    /** It was cut off before it gave a lock, and the others have given one since. */
+    @Test
+    void shouldGiveWayToALaterGroupThatHasDecidedThoughAllHadComeToItsOwn() throws IOException {
+        Group other = group(dir.resolve("other"));
+        assertInstanceOf(LockAnswer.Held.class, decision(other, "me"));
+        UUID later = Standing.kept(dir.resolve("other")).orElseThrow().id();
+        founded(1, 3).keep(dir.resolve("leader"));
+        founded(1, 3).note(dir.resolve("leader"));
+        Group returning = leaderOf(other);
+
+        await().atMost(ANSWER_WITHIN)
+                .until(() -> ask(returning, "another") instanceof LockAnswer.Held
+                        || Standing.kept(dir.resolve("leader"))
+                                .map(Standing::id)
+                                .equals(Optional.of(later)));
+
+        assertInstanceOf(LockAnswer.Taken.class, decision(other, "another"));
+    }
+
+    /** Else two leaders that invite each other at once would change places, and neither group have its voters. */
+    @Test
+    void shouldGoWithTheOlderOfTwoGroupsToWhichAllHadCome() {
+        Group group = group(dir);
+        assertEquals(founded(2, 2).id(), invite(group, founded(2, 2).noted()));
+
+        assertEquals(founded(2, 2).id(), invite(group, founded(3, 3).noted()));
+        assertEquals(founded(1, 4).id(), invite(group, founded(1, 4).noted()));
     }
 
     /** Where two groups have decided, both invite it until one has ended. */
     @Test
     void shouldKnowWhatItAgreedToWhenAGroupThatItLeftTakesItBack() throws IOException {
         Group voter = group(dir);
-        awaitAnswer(voter, "me", LockAnswer.Held.class);
+        assertInstanceOf(LockAnswer.Held.class, decision(voter, "me"));
         Standing own = Standing.kept(dir).orElseThrow();
-        Standing older = new Standing(new UUID(1, 1), Set.of(2L), true);
+        Standing older = founded(1, 2).decided();
         assertEquals(older.id(), invite(voter, older));
         assertEquals(older.id(), Standing.kept(dir).orElseThrow().id());
 
         assertEquals(own.id(), invite(voter, own.decided()));
 
         assertEquals(own.id(), Standing.kept(dir).orElseThrow().id());
-        awaitAnswer(voter, "another", LockAnswer.Taken.class);
+        assertInstanceOf(LockAnswer.Taken.class, decision(voter, "another"));
     }
 
     /** The first of two nodes, which decides alone. */
@@ -231,14 +259,20 @@ class LocksTest {
         return answers.receiveMessage(ANSWER_WITHIN);
     }
 
-    /** The first one of who has been elected. */
-    private void awaitAnswer(Group group, String owner, Class<? extends LockAnswer> expected) {
-        LockAnswer answer = kit.createTestProbe().awaitAssert(ANSWER_WITHIN, () -> {
-            LockAnswer given = ask(group, owner);
-            assertFalse(given instanceof LockAnswer.Elsewhere);
-            return given;
-        });
-        assertInstanceOf(expected, answer);
+    private LockAnswer decision(Group group, String owner) {
+        return await().atMost(ANSWER_WITHIN)
+                .until(() -> ask(group, owner), answer -> !(answer instanceof LockAnswer.Undecided));
+    }
+
+    private long warnings() {
+        synchronized (log) {
+            return log.list.stream().filter(line -> line.getLevel() == Level.WARN).count();
+        }
+    }
+
+    /** The earlier the time, the older the group. */
+    private static Standing founded(long time, long founder) {
+        return new Standing(new UUID(time, time), Set.of(founder), false, false);
     }
 
     private Group group(Path own) {

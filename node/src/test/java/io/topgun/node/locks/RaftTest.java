@@ -63,7 +63,7 @@ class RaftTest {
             return there.answer(kind, request);
         };
         Raft.Pace pace = new Raft.Pace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
-        Standing group = new Standing(GROUP, voters, false);
+        Standing group = new Standing(GROUP, voters, false, false);
         running.put(store, Raft.start(dir.resolve("" + store), store, group, peers, pace));
     }
 
