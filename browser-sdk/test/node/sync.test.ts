@@ -284,7 +284,7 @@ describe('the node', () => {
   });
 });
 
-describe('a node that is killed', () => {
+describe('a node that is killed', { tags: 'slow' }, () => {
   it('has every acknowledged write, and takes the others once, after its restart', async () => {
     const name = freshMap();
     const client = connect();

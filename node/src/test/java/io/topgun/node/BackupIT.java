@@ -56,6 +56,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaveAllThatWasAcknowledgedBeforeInANodeThatStartsFromACopy() throws Exception {
         Path copy = Files.createDirectory(dir.resolve("copy"));
         try (NodeProcess node = NodeProcess.start(dir.resolve("data"), "");

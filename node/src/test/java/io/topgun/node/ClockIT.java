@@ -78,6 +78,7 @@ class ClockIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeNoWritesWhileTheClockIsElsewhere() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "", fakedTime());
                 RawPeer peer = RawPeer.greeted(node.port(), "w")) {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ class FrontierIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellClientsWhatItForgetsAndHideNoRemovalFromOldPositions() throws Exception {
         Path data = dir.resolve("data");
         int partition = Partitions.of("k");
