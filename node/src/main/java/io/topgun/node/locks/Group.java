@@ -156,7 +156,7 @@ final class Group {
             return true;
         }
         if (leads && !own.isNoted()) {
-            return allCome(own, here.voters()) && seat.note(own) && allCome(own.noted(), here.voters());
+            return allCome(own, here.voters()) && seat.note(own.noted()) && allCome(own.noted(), here.voters());
         }
         return allCome(own, here.voters());
     }

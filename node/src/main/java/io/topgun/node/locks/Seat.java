@@ -81,9 +81,7 @@ final class Seat {
     synchronized LockPost.Part accept(Standing invited, boolean votes) throws IOException {
         try {
             Standing taken = take(invited, votes);
-            if (invited.isNoted() || invited.hasDecided()) {
-                note(invited);
-            }
+            note(invited);
             isSilent = false;
             return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
         } catch (IOException e) {
@@ -95,7 +93,7 @@ final class Seat {
         }
     }
 
-    /** Notes that all have come to a group, if this node still is in it; returns whether it is. */
+    /** Notes how far a group has come, if this node still is in it; returns whether it is. */
     synchronized boolean note(Standing group) throws IOException {
         boolean isIn = raft.isPresent() && raft.get().id().equals(group.id());
         if (isIn) {
@@ -104,10 +102,10 @@ final class Seat {
         return isIn;
     }
 
-    /** By the log and by what this node has noted. */
+    /** It has decided if the log says so: who was only told cannot answer for it. */
     Standing standing(Raft here) throws IOException {
         Standing logged = here.standing();
-        return logged.isNotedIn(dir) ? logged.noted() : logged;
+        return logged.asNotedIn(dir).isNoted() ? logged.noted() : logged;
     }
 
     private Standing take(Standing invited, boolean votes) throws IOException {
@@ -122,8 +120,11 @@ final class Seat {
             return invited;
         }
         Standing own = standing(here.isAlive() ? here : again(here));
-        if (own.id().equals(invited.id()) || own.isBefore(invited)) {
-            return own;
+        // Without a log it follows any group that has decided, which may need its vote; none that would begin to beside
+        // its own.
+        Standing known = invited.hasDecided() ? own : own.asNotedIn(dir);
+        if (own.id().equals(invited.id()) || known.isBefore(invited)) {
+            return known;
         }
         LOG.warn("Another group decides about locks from now on; what this node's gave is void");
         raft.get().close();

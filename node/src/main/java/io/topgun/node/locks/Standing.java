@@ -29,7 +29,8 @@ record Standing(UUID id, Set<Long> founders, boolean isNoted, boolean hasDecided
             Comparator.comparingInt(Standing::progress).reversed().thenComparing(Standing::id);
 
     private static final String FOUNDERS = "founders";
-    private static final String NOTED = "decided";
+    private static final String NOTED = "noted";
+    private static final String DECIDED = "decided";
 
     static Standing found(Set<Long> founders) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -75,15 +76,20 @@ record Standing(UUID id, Set<Long> founders, boolean isNoted, boolean hasDecided
         return Files.exists(in(dir).resolve(FOUNDERS));
     }
 
-    /** Remembers that all had come: a node without a vote has no log that would tell. */
+    /** Remembers how far it has come: a node without a vote has no log that would tell. */
     void note(Path dir) throws IOException {
-        if (!isNotedIn(dir)) {
-            new AtomicFileOutputStream(in(dir).resolve(NOTED).toFile()).close();
+        Path note = in(dir).resolve(hasDecided ? DECIDED : NOTED);
+        if (progress() > 0 && !Files.exists(note)) {
+            new AtomicFileOutputStream(note.toFile()).close();
         }
     }
 
-    boolean isNotedIn(Path dir) {
-        return Files.exists(in(dir).resolve(NOTED));
+    /** With what was noted of it. */
+    Standing asNotedIn(Path dir) {
+        if (Files.exists(in(dir).resolve(DECIDED))) {
+            return decided();
+        }
+        return Files.exists(in(dir).resolve(NOTED)) ? noted() : this;
     }
 
     /** Its log and its vote stay: should the group take this node back, others count on what it has agreed to. */

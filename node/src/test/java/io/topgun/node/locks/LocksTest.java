@@ -130,10 +130,10 @@ class LocksTest {
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
     }
 
-    /** The founder of that one was cut off before all had come; once all whom it sees do, it gives what the other has given. */
+    /** The founder of that one was cut off before it gave a lock; once all whom it sees do, it gives what the other has given. */
     @Test
     void shouldNotLeaveAGroupThatHasDecidedForAnOlderOneThatHasNotThoughItHasNoVote() throws IOException {
-        Standing abandoned = founded(1, 3);
+        Standing abandoned = founded(1, 3).noted();
         Standing deciding = founded(2, 2).decided();
         Group group = group(dir.resolve("first"));
         assertEquals(deciding.id(), invite(group, deciding));
@@ -188,7 +188,7 @@ class LocksTest {
     void shouldGiveNoFirstLockWhileANodeCannotNoteItAndHaveThatSaySoOnce() throws IOException {
         Standing founded = Standing.found(Set.of(3L));
         founded.keep(dir.resolve("leader"));
-        Path obstacle = founded.in(dir.resolve("voteless")).resolve("decided.tmp");
+        Path obstacle = founded.in(dir.resolve("voteless")).resolve("noted.tmp");
         Files.createDirectories(obstacle.resolve("full"));
         Group leader = leaderOf(group(dir.resolve("voteless")));
 
@@ -207,16 +207,30 @@ class LocksTest {
         assertInstanceOf(LockAnswer.Held.class, decision(other, "me"));
         UUID later = Standing.kept(dir.resolve("other")).orElseThrow().id();
         founded(1, 3).keep(dir.resolve("leader"));
-        founded(1, 3).note(dir.resolve("leader"));
+        founded(1, 3).noted().note(dir.resolve("leader"));
         Group returning = leaderOf(other);
 
-        await().atMost(ANSWER_WITHIN)
-                .until(() -> ask(returning, "another") instanceof LockAnswer.Held
-                        || Standing.kept(dir.resolve("leader"))
-                                .map(Standing::id)
-                                .equals(Optional.of(later)));
+        await().atMost(ANSWER_WITHIN).until(() -> {
+            assertInstanceOf(LockAnswer.Undecided.class, ask(returning, "another"));
+            return Standing.kept(dir.resolve("leader")).orElseThrow().id().equals(later);
+        });
 
         assertInstanceOf(LockAnswer.Taken.class, decision(other, "another"));
+    }
+
+    /** The other voters may have gone to another group, from which nobody else would call them. */
+    @Test
+    void shouldInviteAsAVoterWhomNobodyElectsThoughAllHadCome() throws IOException {
+        Standing leaderless = new Standing(new UUID(1, 1), Set.of(3L, 1L, 5L), true, false);
+        leaderless.keep(dir.resolve("leader"));
+        leaderless.note(dir.resolve("leader"));
+        Group gone = group(dir.resolve("gone"));
+        Standing later = founded(2, 2).noted();
+        invite(gone, later);
+
+        ask(leaderOf(gone), "me");
+
+        await().atMost(ANSWER_WITHIN).until(() -> invite(gone, later).equals(leaderless.id()));
     }
 
     /** Else two leaders that invite each other at once would change places, and neither group have its voters. */
@@ -245,7 +259,7 @@ class LocksTest {
         assertInstanceOf(LockAnswer.Taken.class, decision(voter, "another"));
     }
 
-    /** The first of two nodes, which decides alone. */
+    /** The first of two nodes, which decides alone if it founds the group. */
     private Group leaderOf(Group other) {
         LockPost post = new LockPost(kit.system(), directory);
         post.open(other::receive);
@@ -266,7 +280,9 @@ class LocksTest {
 
     private long warnings() {
         synchronized (log) {
-            return log.list.stream().filter(line -> line.getLevel() == Level.WARN).count();
+            return log.list.stream()
+                    .filter(line -> line.getLevel() == Level.WARN)
+                    .count();
         }
     }
 
