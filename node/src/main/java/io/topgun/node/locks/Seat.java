@@ -105,7 +105,7 @@ final class Seat {
     /** It has decided if the log says so: who was only told cannot answer for it. */
     Standing standing(Raft here) throws IOException {
         Standing logged = here.standing();
-        return logged.asNotedIn(dir).isNoted() ? logged.noted() : logged;
+        return !logged.hasDecided() && logged.asNotedIn(dir).isNoted() ? logged.noted() : logged;
     }
 
     private Standing take(Standing invited, boolean votes) throws IOException {
