@@ -18,15 +18,15 @@ import scala.collection.immutable.Vector;
 import scala.collection.immutable.VectorBuilder;
 
 /**
- * The state of the shard coordinator, the homes of all slots, to bytes and back: each region once, with its shards.
+ * The state of a shard coordinator, the homes of the slots of its stripe, to bytes and back: each region once, with its shards.
  *
  * <p>The coordinator sends all of it to a majority for each slot that it places, and places the next one only then. Pekko's own form has
- * the path of the region with each shard, some 80 kB that are then compressed. The class is not part of Pekko's API: should it get
+ * the path of the region with each shard, some 10 kB that are then compressed. The class is not part of Pekko's API: should it get
  * another field, this does not compile.
  */
 public final class HomesSerializer extends SerializerWithStringManifest {
     private static final String HOMES = "H1";
-    private static final int BYTES_ABOUT = 8 << 10;
+    private static final int BYTES_ABOUT = 1 << 10;
 
     private final ExtendedActorSystem system;
 

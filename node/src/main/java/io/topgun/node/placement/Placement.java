@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.ToIntFunction;
 
 /**
  * The rule by which slots find nodes: siblings never share a node, each node takes the slots that rank it highest up to its even
@@ -24,17 +25,20 @@ import java.util.function.IntPredicate;
  */
 final class Placement {
     private final int replicationFactor;
+    private final ToIntFunction<String> besides;
 
     /**
      * The rule for some number of replicas per partition.
      *
      * @param replicationFactor replicas of each partition, where there are as many nodes
+     * @param besides how many slots a node has besides those that the rule is shown, of other partitions
      */
-    Placement(int replicationFactor) {
+    Placement(int replicationFactor, ToIntFunction<String> besides) {
         if (replicationFactor < 1) {
             throw new IllegalArgumentException("Replication factor " + replicationFactor);
         }
         this.replicationFactor = replicationFactor;
+        this.besides = besides;
     }
 
     /**
@@ -51,11 +55,10 @@ final class Placement {
                 .max(Comparator.<Map.Entry<String, Set<Slot>>>comparingInt(
                                 node -> switch (copies.getOrDefault(node.getKey(), ReplicaState.ABSENT)) {
                                     case STORED -> 2;
-                                    case HANDED_OVER ->
-                                        isLive ? share.room(node.getValue().size()) : 1;
+                                    case HANDED_OVER -> isLive ? share.room(size(node)) : 1;
                                     default -> 0;
                                 })
-                        .thenComparingInt(node -> share.need(node.getValue().size()))
+                        .thenComparingInt(node -> share.need(size(node)))
                         .thenComparingLong(node -> rank(node.getKey(), slot.partition())))
                 .map(Map.Entry::getKey);
     }
@@ -70,8 +73,7 @@ final class Placement {
     Set<Slot> surplus(Map<String, Set<Slot>> held, Set<Slot> moving, IntPredicate allLive, int movesMax) {
         int[] siblings = new int[Partitions.COUNT];
         held.values().forEach(slots -> slots.forEach(slot -> siblings[slot.partition()]++));
-        Map<String, Integer> sizes = new HashMap<>();
-        held.forEach((node, slots) -> sizes.put(node, slots.size()));
+        Map<String, Integer> sizes = sizes(held);
         Set<Integer> touched = new HashSet<>();
         moving.forEach(slot -> touched.add(slot.partition()));
         Set<Slot> surplus = new HashSet<>();
@@ -116,8 +118,7 @@ final class Placement {
     private Map<Slot, String> moves(
             Map<String, Set<Slot>> held, Set<Slot> moving, IntPredicate allLive, int movesMax, int above) {
         Share share = share(held.size());
-        Map<String, Integer> sizes = new HashMap<>();
-        held.forEach((node, slots) -> sizes.put(node, slots.size()));
+        Map<String, Integer> sizes = sizes(held);
         Set<Integer> touched = new HashSet<>();
         moving.forEach(slot -> touched.add(slot.partition()));
         Map<Slot, String> moves = new HashMap<>();
@@ -176,6 +177,16 @@ final class Placement {
 
     private static boolean holds(Set<Slot> slots, int partition) {
         return slots.stream().anyMatch(slot -> slot.partition() == partition);
+    }
+
+    private int size(Map.Entry<String, Set<Slot>> node) {
+        return node.getValue().size() + besides.applyAsInt(node.getKey());
+    }
+
+    private Map<String, Integer> sizes(Map<String, Set<Slot>> held) {
+        Map<String, Integer> sizes = new HashMap<>();
+        held.entrySet().forEach(node -> sizes.put(node.getKey(), size(node)));
+        return sizes;
     }
 
     private Share share(int nodes) {

@@ -1,6 +1,5 @@
 package io.topgun.node.placement;
 
-import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
@@ -11,11 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.sharding.ShardCoordinator;
@@ -25,24 +22,22 @@ import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Tells the shard coordinator what {@link Placement} decides; a shard is a slot, a shard region a node. */
-public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrategy {
-    /** Partitions that lack a replica at a time, for one is on its way: each reads the state from a sibling. */
-    private static final int MOVES_MAX = 32;
+/** Tells the shard coordinator of a stripe what {@link Placement} decides; a shard is a slot, a shard region a node. */
+final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrategy {
+    /** Partitions of all stripes that lack a replica at a time, for one is on its way: each reads the state from a sibling. */
+    private static final int MOVES_MAX = 64;
 
     /** Those of which sharding tells again and again. */
     private static final Map<String, Slot> SLOTS = new ConcurrentHashMap<>();
 
     private final Address self;
+    private final Stripes.Stripe stripe;
     private final int replicationFactor;
     private final Placement placement;
     private final Supplier<ClusterView> view;
     private final IntPredicate isMissing;
-    private final Consumer<Set<Integer>> tellMoving;
     /** Where the slots that were taken from a node are to go. */
-    private final Map<Slot, String> planned = new ConcurrentHashMap<>();
-
-    private volatile Set<Integer> toldMoving = Set.of();
+    private final Map<Slot, String> planned = new HashMap<>();
 
     /**
      * A strategy.
@@ -50,29 +45,31 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
      * @param self this node's address, which its own region's reference does not have
      * @param replicationFactor replicas of each partition, where there are as many nodes
      * @param isMissing whether a partition is to get another replica now
-     * @param tellMoving told of {@link ClusterView#moving} when that changes
      */
-    public SlotAllocation(
+    SlotAllocation(
             Address self,
+            Stripes.Stripe stripe,
             int replicationFactor,
             Supplier<ClusterView> view,
-            IntPredicate isMissing,
-            Consumer<Set<Integer>> tellMoving) {
+            IntPredicate isMissing) {
         this.self = self;
+        this.stripe = stripe;
         this.replicationFactor = replicationFactor;
-        this.placement = new Placement(replicationFactor);
+        this.placement = new Placement(replicationFactor, stripe::ofOthers);
         this.view = view;
         this.isMissing = isMissing;
-        this.tellMoving = tellMoving;
     }
 
     @Override
     public Future<ActorRef> allocateShard(
             ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
-        Slot slot = Slot.of(shardId);
+        return stripe.inTurn(() -> allocate(requester, Slot.of(shardId), current));
+    }
+
+    private Future<ActorRef> allocate(ActorRef requester, Slot slot, Map<ActorRef, IndexedSeq<String>> current) {
         Optional<String> plan = Optional.ofNullable(planned.remove(slot));
         ClusterView now = view.get();
-        // What was asked for on behalf of a node that has left since is asked for 20 times a second, until one comes.
+        // What was asked for on behalf of a node that has left since is asked for ten times a second, until one comes.
         if (now.nodes().stream()
                 .allMatch(node ->
                         node.isLeaving() || node.replicas().of(slot.partition()).isRunning())) {
@@ -90,8 +87,10 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
             if (home.filter(node(region)::equals).isPresent()) {
                 if (!current.containsKey(requester)) {
                     // No message waits for it, and while slots move the keeper takes seconds to learn that it is empty.
-                    region.tell(new ShardRegion.StartEntity(shardId), ActorRef.noSender());
+                    region.tell(new ShardRegion.StartEntity(slot.id()), ActorRef.noSender());
                 }
+                held.computeIfAbsent(node(region), none -> new HashSet<>()).add(slot);
+                stripe.holds(afterwards(held, Set.of()));
                 return Futures.successful(region);
             }
         }
@@ -105,6 +104,11 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
 
     @Override
     public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+        Set<Slot> going = stripe.inTurn(() -> going(current, inProgress));
+        return Futures.successful(going.stream().map(Slot::id).collect(Collectors.toSet()));
+    }
+
+    private Set<Slot> going(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
         Set<Slot> moving = new HashSet<>();
         inProgress.forEach(id -> moving.add(SLOTS.computeIfAbsent(id, Slot::of)));
         ClusterView now = view.get();
@@ -113,8 +117,10 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
         IntPredicate allLive = partition -> !untold.get(partition) && isSettled(now, partition, replicationFactor);
         // One that is handed off lacks a replica some time before sharding is done with it, and counts once.
         Set<Integer> handedOff = moving.stream().map(Slot::partition).collect(Collectors.toSet());
-        int movesMax = MOVES_MAX
-                - ClusterView.partitions(partition -> !allLive.test(partition) && !handedOff.contains(partition));
+        int lacking = (int) stripe.partitions()
+                .filter(partition -> !allLive.test(partition) && !handedOff.contains(partition))
+                .count();
+        int movesMax = stripe.knowsOthers() ? stripe.partOf(MOVES_MAX) - lacking : 0;
         planned.keySet().removeIf(slot -> !moving.contains(slot) && allLive.test(slot.partition())); // came to nothing
         Map<String, Set<Slot>> then = afterwards(held, moving);
         Set<Slot> going = placement.surplus(then, moving, allLive, movesMax);
@@ -127,8 +133,9 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
             going = moves.keySet();
         }
         moving.addAll(going);
+        stripe.holds(afterwards(held, moving));
         announce(moving, held, untold);
-        return Futures.successful(going.stream().map(Slot::id).collect(Collectors.toSet()));
+        return going;
     }
 
     /** A replica is live until it has handed over, and a node that leaves meanwhile would count on it. */
@@ -138,23 +145,20 @@ public final class SlotAllocation extends ShardCoordinator.AbstractShardAllocati
         held.values()
                 .forEach(slots ->
                         slots.stream().filter(moving::contains).forEach(slot -> partitions.add(slot.partition())));
-        if (!partitions.equals(toldMoving)) {
-            toldMoving = partitions;
-            tellMoving.accept(partitions);
-        }
+        stripe.moves(partitions);
     }
 
     /**
      * The partitions that nodes say they run elsewhere than sharding has their slots. News take a moment, in which a replica that has
      * gone still counts as live, and a second one would be moved.
      */
-    private static BitSet untold(Map<String, Set<Slot>> held, ClusterView now) {
+    private BitSet untold(Map<String, Set<Slot>> held, ClusterView now) {
         BitSet untold = new BitSet();
         for (NodeInfo node : now.nodes()) {
             if (!node.isLeaving()) {
                 BitSet placed = new BitSet();
                 held.getOrDefault(node.id().address(), Set.of()).forEach(slot -> placed.set(slot.partition()));
-                IntStream.range(0, Partitions.COUNT)
+                stripe.partitions()
                         .filter(partition -> node.replicas().of(partition).isRunning() && !placed.get(partition))
                         .forEach(untold::set);
             }

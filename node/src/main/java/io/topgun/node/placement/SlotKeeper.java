@@ -5,6 +5,7 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.DistributedDirectory;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.ReplicasChecker;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReplicaPorts;
 import io.topgun.node.partition.ReplicaSettings;
@@ -21,82 +22,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.sharding.ShardRegion;
-import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
-import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.pattern.Patterns;
-import org.apache.pekko.util.JavaDurationConverters;
 
 /**
  * Has every replica slot running: sharding starts an entity only when it is sent something. Every node has a keeper, so that each knows
  * who has been away since when; that of the first node acts.
  */
 public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
-    private static final EntityTypeKey<PartitionReplica.Command> KEY =
-            EntityTypeKey.create(PartitionReplica.Command.class, "partition");
     private static final Duration EVERY = Duration.ofMillis(250);
     /** How long a slot may take from being asked for to being told to run. */
     private static final long PATIENCE_MS = 3_000;
-
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     /** What a keeper is told. */
     public sealed interface Command {}
 
     private record Tick() implements Command {}
 
-    /** The node stops, and its region has begun to hand off what it has. */
+    /** The node stops, and its regions have begun to hand off what they have. */
     private record HandsOff() implements Command {}
 
-    /**
-     * What sharding has placed.
-     *
-     * @param numbers of the slots on each node, by its address and the partition
-     * @param empty slots that have a place and no replica, with the node's address
-     */
-    private record Placed(Map<String, Map<Integer, Integer>> numbers, Map<Slot, String> empty) implements Command {
-        static final Placed UNKNOWN = new Placed(Map.of(), Map.of());
-
-        static Placed of(ShardRegion.ClusterShardingStats stats) {
-            Map<String, Map<Integer, Integer>> numbers = new HashMap<>();
-            Map<Slot, String> empty = new HashMap<>();
-            stats.getRegions().forEach((address, region) -> {
-                Map<Integer, Integer> onNode = numbers.computeIfAbsent(address.toString(), node -> new HashMap<>());
-                region.getStats().forEach((shard, entities) -> {
-                    Slot slot = Slot.of(shard);
-                    onNode.put(slot.partition(), slot.replica());
-                    if (entities.equals(0)) {
-                        empty.put(slot, address.toString());
-                    }
-                });
-            });
-            return new Placed(numbers, empty);
-        }
-
-        boolean isOpen(NodeInfo node) {
-            return numbers.containsKey(node.id().address());
-        }
-
-        /** The slot of a partition that has its place on a node; -1 if there is none. */
-        int slot(NodeInfo node, int partition) {
-            return numbers.getOrDefault(node.id().address(), Map.of()).getOrDefault(partition, -1);
-        }
-    }
+    private record Answered(Placed placed) implements Command {}
 
     /** A slot runs here. */
     private record Runs(Slot slot, ActorRef<PartitionReplica.Command> replica) implements Command {}
@@ -104,7 +59,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private record Ended(Slot slot, ActorRef<PartitionReplica.Command> replica) implements Command {}
 
     private final DistributedDirectory directory;
-    private final ActorRef<ShardingEnvelope<PartitionReplica.Command>> region;
+    private final SlotRegions regions;
     private final Vacancies vacancies;
     private final Leftovers leftovers;
     private final Cluster cluster;
@@ -116,7 +71,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private boolean isHandingOff;
 
     /**
-     * A keeper, which starts this node's shard region of replicas.
+     * A keeper, which starts this node's shard regions of replicas.
      *
      * @param vacancies that nobody else looks for
      */
@@ -140,7 +95,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                     vacancies,
                     leftovers,
                     directory,
-                    startRegion(context.getSystem(), settings, directory, vacancies::isMissing, replica));
+                    startRegions(context.getSystem(), settings, directory, vacancies::isMissing, replica));
         }));
     }
 
@@ -149,10 +104,10 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
             Vacancies vacancies,
             Leftovers leftovers,
             DistributedDirectory directory,
-            ActorRef<ShardingEnvelope<PartitionReplica.Command>> region) {
+            SlotRegions regions) {
         super(context);
         this.directory = directory;
-        this.region = region;
+        this.regions = regions;
         this.vacancies = vacancies;
         this.leftovers = leftovers;
         this.cluster = Cluster.get(context.getSystem());
@@ -173,7 +128,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         switch (command) {
             case Tick tick -> onTick();
             case HandsOff handsOff -> isHandingOff = true;
-            case Placed placed -> {
+            case Answered(Placed placed) -> {
                 isAsking = false;
                 startMissing(placed);
             }
@@ -201,8 +156,8 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
 
     private void onTick() {
         if (isHandingOff && running.isEmpty()) {
-            // It would wait for homes of the slots that were asked for here, and there may be none any more.
-            Adapter.toClassic(region).tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
+            // They would wait for homes of the slots that were asked for here, and there may be none any more.
+            regions.stop();
         }
         ClusterView view = directory.view();
         long nowMs = NodeClock.awakeMs();
@@ -238,16 +193,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     /** A node that sharding has not heard of is no home, and a slot may be placed although nobody has told that it runs. */
     private void askWhatIsPlaced() {
         isAsking = true;
-        getContext()
-                .pipeToSelf(
-                        Patterns.ask(
-                                Adapter.toClassic(region),
-                                new ShardRegion.GetClusterShardingStats(
-                                        JavaDurationConverters.asFiniteDuration(ANSWER_TIMEOUT)),
-                                ANSWER_TIMEOUT.multipliedBy(2)),
-                        (answer, failure) -> answer instanceof ShardRegion.ClusterShardingStats stats
-                                ? Placed.of(stats)
-                                : Placed.UNKNOWN);
+        getContext().pipeToSelf(regions.placed(), (placed, never) -> new Answered(placed));
     }
 
     /** What was sent to a slot may have been lost behind its placement, and with it the start of its replica. */
@@ -260,7 +206,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         }
         placed.empty().forEach((slot, address) -> {
             if (staying.contains(address)) {
-                start(slot);
+                regions.start(slot);
             }
         });
     }
@@ -278,31 +224,22 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
             // meanwhile.
             if (!waiting.contains(slot.partition())) {
                 asked.put(slot.partition(), nowMs);
-                start(slot);
+                regions.start(slot);
             }
         }
     }
 
-    private void start(Slot slot) {
-        region.tell(new ShardingEnvelope<>(slot.id(), new PartitionReplica.Start()));
-    }
-
-    private static ActorRef<ShardingEnvelope<PartitionReplica.Command>> startRegion(
+    private static SlotRegions startRegions(
             ActorSystem<?> system,
             ClusterSettings settings,
             DistributedDirectory directory,
             IntPredicate isMissing,
             Function<Slot, Behavior<PartitionReplica.Command>> replica) {
-        return ClusterSharding.get(system)
-                .init(Entity.of(KEY, entity -> replica.apply(Slot.of(entity.getEntityId())))
-                        .withMessageExtractor(new SlotExtractor())
-                        .withAllocationStrategy(new SlotAllocation(
-                                Cluster.get(system).selfMember().address(),
-                                settings.replicas(),
-                                directory::view,
-                                isMissing,
-                                directory::moving))
-                        .withStopMessage(new PartitionReplica.Stop())
-                        .withSettings(ClusterShardingSettings.create(system).withNoPassivationStrategy()));
+        Address self = Cluster.get(system).selfMember().address();
+        return new SlotRegions(
+                system,
+                new Stripes(system.settings().config().getInt(ReplicasChecker.STRIPES), directory::moving),
+                stripe -> new SlotAllocation(self, stripe, settings.replicas(), directory::view, isMissing),
+                replica);
     }
 }

@@ -171,7 +171,7 @@ public final class Vacancies {
             }
         }
         lacking = lacked;
-        // Sharding places one slot at a time, in an order of its own, and a node that leaves does not wait for long.
+        // Sharding places few slots at a time, in an order of its own, and a node that leaves does not wait for long.
         List<Slot> first = missing.stream()
                 .filter(slot -> isAboutToGo(slot.partition(), view, slots))
                 .toList();

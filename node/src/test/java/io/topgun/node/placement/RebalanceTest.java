@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import scala.collection.immutable.IndexedSeq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The strategy asked as a coordinator asks it, step by step, when a fourth node has joined three. */
+/** The strategies asked as their coordinators ask them, step by step, when a fourth node has joined three. */
 class RebalanceTest {
     private static final String FOURTH = SeenNodes.address(4);
 
@@ -40,12 +42,15 @@ class RebalanceTest {
     private final TreeSet<String> inProgress = new TreeSet<>();
     private final List<NodeInfo> told = new ArrayList<>();
     private final List<Set<Integer>> announced = new ArrayList<>();
-    private final SlotAllocation strategy = new SlotAllocation(
-            AddressFromURIString.parse(FOURTH),
-            3,
-            () -> new ClusterView(new NodeId(FOURTH, 1), told),
-            partition -> false,
-            announced::add);
+    private final Stripes stripes = new Stripes(8, announced::add);
+    private final List<SlotAllocation> strategies = IntStream.range(0, stripes.count())
+            .mapToObj(stripe -> new SlotAllocation(
+                    AddressFromURIString.parse(FOURTH),
+                    stripes.stripe(stripe),
+                    3,
+                    () -> new ClusterView(new NodeId(FOURTH, 1), told),
+                    partition -> true))
+            .toList();
 
     @BeforeEach
     void join() {
@@ -72,16 +77,34 @@ class RebalanceTest {
         });
     }
 
-    private Map<ActorRef, IndexedSeq<String>> current() {
+    private Map<ActorRef, IndexedSeq<String>> current(int stripe) {
         Map<ActorRef, IndexedSeq<String>> current = new HashMap<>();
-        homes.forEach((region, slots) ->
-                current.put(region, CollectionConverters.asScala(slots).toIndexedSeq()));
+        homes.forEach((region, slots) -> current.put(
+                region, CollectionConverters.asScala(only(stripe, slots)).toIndexedSeq()));
         return current;
     }
 
+    private int stripe(String slot) {
+        return stripes.of(Slot.of(slot).partition());
+    }
+
+    private Set<String> only(int stripe, Set<String> slots) {
+        return slots.stream().filter(slot -> stripe(slot) == stripe).collect(Collectors.toSet());
+    }
+
     private Set<String> rebalance() {
-        Set<String> going =
-                strategy.rebalance(current(), inProgress).value().get().get();
+        Set<String> going = new HashSet<>();
+        IntStream.range(0, stripes.count()).forEach(stripe -> going.addAll(rebalance(stripe)));
+        return going;
+    }
+
+    private Set<String> rebalance(int stripe) {
+        Set<String> going = strategies
+                .get(stripe)
+                .rebalance(current(stripe), only(stripe, inProgress))
+                .value()
+                .get()
+                .get();
         inProgress.addAll(going);
         return going;
     }
@@ -92,7 +115,9 @@ class RebalanceTest {
     }
 
     private void allocate(String slot) {
-        ActorRef home = strategy.allocateShard(REGIONS.system.deadLetters(), slot, current())
+        ActorRef home = strategies
+                .get(stripe(slot))
+                .allocateShard(REGIONS.system.deadLetters(), slot, current(stripe(slot)))
                 .value()
                 .get()
                 .get();
@@ -109,7 +134,7 @@ class RebalanceTest {
                 deallocate(slot);
             }
         }
-        assertEquals(32, lacking.size());
+        assertEquals(64, lacking.size());
     }
 
     @Test
@@ -120,6 +145,29 @@ class RebalanceTest {
         tell();
         assertEquals(162, movesUntilRest());
         assertEquals(List.of(162, 162, 163, 163, 163), sizes());
+    }
+
+    @Test
+    void shouldGiveEachItsShareWhenNoStripeCanBeDealtOutEvenly() {
+        IntStream.rangeClosed(5, 60).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
+        tell();
+        movesUntilRest();
+        assertEquals(Set.of(13, 14), Set.copyOf(sizes()));
+    }
+
+    @Test
+    void shouldHaveNextToNothingToMoveWhenAllStripesHavePlacedTheirSlotsAtOnce() {
+        homes.values().forEach(Set::clear);
+        IntStream.rangeClosed(5, 20).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
+        tell();
+        IntStream.range(0, 3 * Partitions.COUNT).forEach(i -> allocate(new Slot(i / 3, i % 3).id()));
+        assertTrue(sizes().getLast() - sizes().getFirst() <= 2, sizes().toString());
+    }
+
+    @Test
+    void shouldMoveNothingWhenAStripeHasNotToldWhatItHolds() {
+        IntStream.range(1, stripes.count()).forEach(stripe -> assertEquals(Set.of(), rebalance(stripe)));
+        assertEquals(8, rebalance(0).size());
     }
 
     private List<Integer> sizes() {
@@ -146,7 +194,7 @@ class RebalanceTest {
         assertTrue(announced.getLast().contains(partition));
         deallocate(slot);
         rebalance();
-        assertEquals(1, announced.size(), "it still counts as live");
+        assertTrue(announced.stream().allMatch(some -> some.contains(partition)), "it still counts as live");
 
         tell();
         rebalance();

@@ -11,6 +11,7 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.partition.PartitionReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,16 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
-import org.apache.pekko.cluster.sharding.typed.ShardingMessageExtractor;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Leave;
@@ -44,7 +39,6 @@ import org.junit.jupiter.api.Test;
 class SlotAllocationTest {
     private static final int FACTOR = 2;
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "slot");
 
     private final List<ActorSystem<Void>> nodes = new ArrayList<>();
     /** Slots that run, by node. */
@@ -52,7 +46,7 @@ class SlotAllocationTest {
 
     private final Set<String> leaving = ConcurrentHashMap.newKeySet();
 
-    private final List<ActorRef<ShardingEnvelope<String>>> regions = new ArrayList<>();
+    private final List<SlotRegions> regions = new ArrayList<>();
 
     @AfterEach
     void stop() {
@@ -79,33 +73,18 @@ class SlotAllocationTest {
                 .tell(Join.create(Cluster.get(nodes.get(0)).selfMember().address()));
         String name = cluster.selfMember().address().toString();
         running.put(name, ConcurrentHashMap.newKeySet());
-        regions.add(ClusterSharding.get(system)
-                .init(Entity.of(KEY, entity -> slot(name, Slot.of(entity.getEntityId())))
-                        .withMessageExtractor(new Extractor())
-                        .withAllocationStrategy(new SlotAllocation(
-                                cluster.selfMember().address(), FACTOR, this::view, partition -> true, moving -> {}))));
+        regions.add(new SlotRegions(
+                system,
+                new Stripes(8, moving -> {}),
+                stripe -> new SlotAllocation(
+                        cluster.selfMember().address(), stripe, FACTOR, this::view, partition -> true),
+                slot -> slot(name, slot)));
     }
 
-    private static final class Extractor extends ShardingMessageExtractor<ShardingEnvelope<String>, String> {
-        @Override
-        public String entityId(ShardingEnvelope<String> envelope) {
-            return envelope.entityId();
-        }
-
-        @Override
-        public String shardId(String entityId) {
-            return entityId;
-        }
-
-        @Override
-        public String unwrapMessage(ShardingEnvelope<String> envelope) {
-            return envelope.message();
-        }
-    }
-
-    private Behavior<String> slot(String node, Slot slot) {
+    private Behavior<PartitionReplica.Command> slot(String node, Slot slot) {
         running.getOrDefault(node, Set.of()).add(slot);
-        return Behaviors.receive(String.class)
+        return Behaviors.receive(PartitionReplica.Command.class)
+                .onMessage(PartitionReplica.Stop.class, stop -> Behaviors.stopped())
                 .onSignal(PostStop.class, stopped -> {
                     running.getOrDefault(node, Set.of()).remove(slot);
                     return Behaviors.same();
@@ -160,7 +139,7 @@ class SlotAllocationTest {
         for (int replica = 0; missing > 0; replica++) {
             Slot slot = new Slot(partition, replica);
             if (!there.contains(slot)) {
-                regions.get(0).tell(new ShardingEnvelope<>(slot.id(), "start"));
+                regions.get(0).start(slot);
                 missing--;
             }
         }
