@@ -1,29 +1,31 @@
 package io.topgun.node.placement;
 
 import io.topgun.node.cluster.NodeInfo;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 
 /**
  * What sharding has placed.
  *
- * @param open addresses of the nodes that the coordinators of all stripes have heard of
+ * @param open addresses of the nodes that the coordinator of each stripe has heard of
  * @param numbers of the slots on each node, by its address and the partition
  * @param empty slots that have a place and no replica, with the node's address
  */
-record Placed(Set<String> open, Map<String, Map<Integer, Integer>> numbers, Map<Slot, String> empty) {
+record Placed(List<Set<String>> open, Map<String, Map<Integer, Integer>> numbers, Map<Slot, String> empty) {
     /** By what the coordinator of each stripe tells of its regions; one that has not answered tells of none. */
     static Placed of(List<Map<Address, ShardRegion.ShardRegionStats>> stripes) {
-        Placed placed = new Placed(new HashSet<>(), new HashMap<>(), new HashMap<>());
-        stripes.forEach(regions -> regions.forEach((node, region) -> placed.add(node.toString(), region)));
-        stripes.getFirst().keySet().stream()
-                .filter(node -> stripes.stream().allMatch(regions -> regions.containsKey(node)))
-                .forEach(node -> placed.open.add(node.toString()));
+        Placed placed = new Placed(new ArrayList<>(), new HashMap<>(), new HashMap<>());
+        for (Map<Address, ShardRegion.ShardRegionStats> regions : stripes) {
+            placed.open.add(regions.keySet().stream().map(Address::toString).collect(Collectors.toSet()));
+            regions.forEach((node, region) -> placed.add(node.toString(), region));
+        }
         return placed;
     }
 
@@ -37,8 +39,10 @@ record Placed(Set<String> open, Map<String, Map<Integer, Integer>> numbers, Map<
         });
     }
 
-    boolean isOpen(NodeInfo node) {
-        return open.contains(node.id().address());
+    /** The nodes that can be given a slot of a partition. */
+    Predicate<NodeInfo> openTo(int partition) {
+        Set<String> nodes = open.get(Stripes.of(partition, open.size()));
+        return node -> nodes.contains(node.id().address());
     }
 
     /** The slot of a partition that has its place on a node; -1 if there is none. */

@@ -164,8 +164,9 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         vacancies.observe(view, nowMs);
         leftovers.recall(view, partition -> directory.report(partition, ReplicaState.STORED));
         leftovers.tidy(view, nowMs, this::clear);
-        boolean isMissing =
-                !vacancies.missing(view, node -> true, directory::slot).isEmpty();
+        boolean isMissing = !vacancies
+                .missing(view, partition -> node -> true, directory::slot)
+                .isEmpty();
         if (isMissing && !isAsking && isActing(view)) {
             askWhatIsPlaced();
         }
@@ -218,7 +219,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         Set<Integer> waiting = Set.copyOf(asked.keySet());
         for (Slot slot : vacancies.missing(
                 directory.view(),
-                placed::isOpen,
+                placed::openTo,
                 (node, partition) -> Math.max(directory.slot(node, partition), placed.slot(node, partition)))) {
             // Else what was asked for and has no place yet would be asked for again, under a number that was given up
             // meanwhile.

@@ -27,7 +27,6 @@ import org.apache.pekko.util.JavaDurationConverters;
 final class SlotRegions {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Stripes stripes;
     private final List<ActorRef> regions = new ArrayList<>();
 
     /** Starts them; each stripe is a type of entity, as that is what has a coordinator. */
@@ -36,7 +35,6 @@ final class SlotRegions {
             Stripes stripes,
             Function<Stripes.Stripe, SlotAllocation> allocation,
             Function<Slot, Behavior<PartitionReplica.Command>> replica) {
-        this.stripes = stripes;
         ClusterShardingSettings settings =
                 ClusterShardingSettings.create(system).withNoPassivationStrategy();
         for (int number = 0; number < stripes.count(); number++) {
@@ -52,7 +50,7 @@ final class SlotRegions {
 
     /** Has a slot placed if it is not, and its replica started there. */
     void start(Slot slot) {
-        regions.get(stripes.of(slot.partition()))
+        regions.get(Stripes.of(slot.partition(), regions.size()))
                 .tell(new ShardingEnvelope<>(slot.id(), new PartitionReplica.Start()), ActorRef.noSender());
     }
 

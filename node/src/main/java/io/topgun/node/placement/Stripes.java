@@ -40,8 +40,8 @@ final class Stripes {
         return count;
     }
 
-    /** The number of a partition's stripe. */
-    int of(int partition) {
+    /** The number of a partition's stripe, of so many. */
+    static int of(int partition, int count) {
         return partition % count;
     }
 
@@ -97,7 +97,7 @@ final class Stripes {
         /** These of its partitions lose a replica by a move. */
         void moves(Set<Integer> partitions) {
             Set<Integer> all = new HashSet<>(partitions);
-            moving.stream().filter(partition -> of(partition) != number).forEach(all::add);
+            moving.stream().filter(partition -> of(partition, count) != number).forEach(all::add);
             if (!all.equals(moving)) {
                 moving = all;
                 tellMoving.accept(all);

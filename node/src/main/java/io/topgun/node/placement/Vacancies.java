@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
@@ -142,20 +143,21 @@ public final class Vacancies {
     }
 
     /**
-     * The slots to start, each of which has a possible home: one that has none would hold up all the others.
+     * The slots to start, each of which has a possible home: one that has none would hold up the others of its stripe.
      *
-     * @param isOpen whether a node takes slots
+     * @param openTo the nodes that take slots of a partition
      */
-    List<Slot> missing(ClusterView view, Predicate<NodeInfo> isOpen, Slots slots) {
+    List<Slot> missing(ClusterView view, IntFunction<Predicate<NodeInfo>> openTo, Slots slots) {
         List<NodeInfo> staying =
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
-        int hosts = (int) staying.stream().filter(isOpen).count();
-        if (hosts == 0 && !staying.isEmpty()) {
-            return List.of(); // as when sharding has not answered in time: that does not mean that none is wanted
-        }
         List<Slot> missing = new ArrayList<>();
-        BitSet lacked = new BitSet();
+        BitSet lacked = (BitSet) lacking.clone();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            Predicate<NodeInfo> isOpen = openTo.apply(partition);
+            int hosts = (int) staying.stream().filter(isOpen).count();
+            if (hosts == 0 && !staying.isEmpty()) {
+                continue; // as when its coordinator has not answered in time: that does not mean that none is wanted
+            }
             int count = missing(partition, hosts, staying, isOpen, slots);
             long taken = taken(partition, view, slots);
             if (count <= 0) {

@@ -42,6 +42,7 @@ class RebalanceTest {
     private final TreeSet<String> inProgress = new TreeSet<>();
     private final List<NodeInfo> told = new ArrayList<>();
     private final List<Set<Integer>> announced = new ArrayList<>();
+    private boolean areMissing;
     private final Stripes stripes = new Stripes(8, announced::add);
     private final List<SlotAllocation> strategies = IntStream.range(0, stripes.count())
             .mapToObj(stripe -> new SlotAllocation(
@@ -49,7 +50,7 @@ class RebalanceTest {
                     stripes.stripe(stripe),
                     3,
                     () -> new ClusterView(new NodeId(FOURTH, 1), told),
-                    partition -> true))
+                    partition -> areMissing))
             .toList();
 
     @BeforeEach
@@ -85,7 +86,7 @@ class RebalanceTest {
     }
 
     private int stripe(String slot) {
-        return stripes.of(Slot.of(slot).partition());
+        return Stripes.of(Slot.of(slot).partition(), stripes.count());
     }
 
     private Set<String> only(int stripe, Set<String> slots) {
@@ -149,15 +150,16 @@ class RebalanceTest {
 
     @Test
     void shouldGiveEachItsShareWhenNoStripeCanBeDealtOutEvenly() {
-        IntStream.rangeClosed(5, 60).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
+        IntStream.rangeClosed(5, 12).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
         tell();
         movesUntilRest();
-        assertEquals(Set.of(13, 14), Set.copyOf(sizes()));
+        assertEquals(Set.of(67, 68), Set.copyOf(sizes()));
     }
 
     @Test
     void shouldHaveNextToNothingToMoveWhenAllStripesHavePlacedTheirSlotsAtOnce() {
         homes.values().forEach(Set::clear);
+        areMissing = true;
         IntStream.rangeClosed(5, 20).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
         tell();
         IntStream.range(0, 3 * Partitions.COUNT).forEach(i -> allocate(new Slot(i / 3, i % 3).id()));

@@ -89,7 +89,7 @@ abstract class SeenNodes {
     Set<Integer> missing(Predicate<NodeInfo> isOpen) {
         ClusterView view = view();
         vacancies.observe(view, nowMs);
-        return vacancies.missing(view, isOpen, this::slot).stream()
+        return vacancies.missing(view, partition -> isOpen, this::slot).stream()
                 .filter(slot -> slot.partition() == 0)
                 .map(Slot::replica)
                 .collect(Collectors.toSet());

@@ -288,7 +288,10 @@ final class SimulatedNodes {
                 up.stream().filter(machine -> machine.slot == slot.replica()).forEach(this::end));
         leader
                 .vacancies
-                .missing(view(leader), node -> true, (node, partition) -> machines.get((int) node.storeId()).slot)
+                .missing(
+                        view(leader),
+                        partition -> node -> true,
+                        (node, partition) -> machines.get((int) node.storeId()).slot)
                 .stream()
                 .filter(slot -> slot.partition() == PARTITION)
                 .forEach(slot ->

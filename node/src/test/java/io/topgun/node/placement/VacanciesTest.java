@@ -1,12 +1,14 @@
 package io.topgun.node.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -25,12 +27,25 @@ class VacanciesTest extends SeenNodes {
         ClusterView view = view();
         assertEquals(
                 3 * Partitions.COUNT,
-                vacancies.missing(view, node -> true, (node, partition) -> -1).size());
+                vacancies
+                        .missing(view, partition -> node -> true, (node, partition) -> -1)
+                        .size());
         assertEquals(
                 Partitions.COUNT,
                 vacancies
-                        .missing(view, node -> node.storeId() == 2, (node, partition) -> -1)
+                        .missing(view, partition -> node -> node.storeId() == 2, (node, partition) -> -1)
                         .size());
+    }
+
+    @Test
+    void shouldStartTheSlotsOfOtherPartitionsWhenTheCoordinatorOfSomeHasNotAnswered() {
+        empty(1);
+        missing();
+
+        List<Slot> missing = vacancies.missing(view(), partition -> node -> partition == 5, this::slot);
+
+        assertEquals(List.of(new Slot(5, 0)), missing);
+        assertTrue(vacancies.isMissing(4));
     }
 
     @Test
@@ -148,7 +163,7 @@ class VacanciesTest extends SeenNodes {
 
     private Set<Integer> partitionsToStart() {
         vacancies.observe(view(), nowMs);
-        return vacancies.missing(view(), node -> true, this::slot).stream()
+        return vacancies.missing(view(), partition -> node -> true, this::slot).stream()
                 .map(Slot::partition)
                 .collect(Collectors.toSet());
     }
