@@ -1,7 +1,5 @@
 package io.topgun.node.cluster;
 
-import java.util.Objects;
-
 /**
  * What the cluster knows of a node.
  *
@@ -23,10 +21,6 @@ public record NodeInfo(
         boolean isFull,
         String fault,
         Replicas replicas) {
-
-    public NodeInfo {
-        fault = Objects.requireNonNullElse(fault, ""); // a node of an earlier version does not tell
-    }
 
     /** A node that takes writes and has room. */
     public NodeInfo(

@@ -1,7 +1,6 @@
 package io.topgun.node.cluster;
 
 import io.topgun.crdt.Partitions;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -21,7 +20,7 @@ record Told(NodeInfo info, String slots, Set<Integer> moving) implements Cluster
         if (slots.length() != Partitions.COUNT) {
             throw new IllegalArgumentException("Slots of " + slots.length() + " partitions");
         }
-        moving = Set.copyOf(Objects.requireNonNullElse(moving, Set.of())); // a node of an earlier version does not tell
+        moving = Set.copyOf(moving);
     }
 
     static Told of(NodeInfo info) {

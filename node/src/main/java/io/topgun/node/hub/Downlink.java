@@ -31,8 +31,6 @@ final class Downlink {
     private long heardMs;
     private final Queue<Sent> underWay = new ArrayDeque<>();
     private long underWayBytes;
-    /** Whether the other hub tells what it has received; one of an earlier version does not. */
-    private boolean isTelling;
 
     private record Sent(long number, long bytes) {}
 
@@ -105,7 +103,6 @@ final class Downlink {
 
     /** The bundles up to this one have come, or were given up. */
     void received(long upTo) {
-        isTelling = true;
         while (!underWay.isEmpty() && underWay.element().number() <= upTo) {
             underWayBytes -= underWay.remove().bytes();
         }
@@ -123,10 +120,8 @@ final class Downlink {
         if (underWayBytes >= UNDER_WAY_BYTES_MAX) {
             return Optional.empty();
         }
-        if (isTelling) {
-            underWay.add(sent);
-            underWayBytes += sent.bytes();
-        }
+        underWay.add(sent);
+        underWayBytes += sent.bytes();
         return Optional.of(taken);
     }
 }

@@ -6,7 +6,6 @@ import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Selection;
 import java.util.List;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -18,7 +17,7 @@ public record Submit(
         long tag, List<Op> ops, long stampMsMax, List<String> rows, Level level, ActorRef<Submit.Result> replyTo)
         implements PartitionReplica.Command {
     public Submit {
-        rows = List.copyOf(Objects.requireNonNullElse(rows, List.of())); // a node of an earlier version names none
+        rows = List.copyOf(rows);
     }
 
     /** What was refused of them, and the level of the rest. */

@@ -129,32 +129,6 @@ class ClusterMessagesTest {
         assertTrue(back.toString().endsWith("clockMs=0, ageMs=0]"), back::toString);
     }
 
-    @Test
-    void shouldReadWhatANodeOfAnEarlierVersionTellsThatHasNoFaults() throws Exception {
-        Object back = ofEarlierVersion(
-                "io.topgun.node.cluster.Told",
-                fields -> assertTrue(
-                        ((ObjectNode) fields.get("info")).remove("fault").isTextual()));
-        assertTrue(back.toString().contains("fault=,"), back::toString);
-    }
-
-    @Test
-    void shouldKnowOfNoMovesWhenANodeOfAnEarlierVersionTells() throws Exception {
-        Object back = ofEarlierVersion(
-                "io.topgun.node.cluster.Told",
-                fields -> assertTrue(fields.remove("moving").isArray()));
-        assertTrue(back.toString().endsWith("moving=[]]"), back::toString);
-    }
-
-    @Test
-    void shouldReadTheGroupOfANodeOfAnEarlierVersionThatNotesNothing() throws Exception {
-        Object back = ofEarlierVersion(
-                "io.topgun.node.locks.LockPost$Part",
-                fields -> assertTrue(
-                        ((ObjectNode) fields.get("group")).remove("isNoted").isBoolean()));
-        assertTrue(back.toString().contains("isNoted=false"), back::toString);
-    }
-
     /** A message without some of its fields: nodes are upgraded one after the other. */
     private static Object ofEarlierVersion(String type, Consumer<ObjectNode> change) throws Exception {
         Object message = make(Class.forName(type));
