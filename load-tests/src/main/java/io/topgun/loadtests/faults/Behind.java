@@ -87,12 +87,15 @@ final class Behind {
         }
     }
 
-    /** How a node has caught up, by the times from its start. Not judged, as that depends on the machine; but it says what is over the line. */
+    /** How a node has caught up, by the times from its start. */
     String inWords(Duration ready, Duration equal, long sentBytes) {
-        boolean isOver = equal.compareTo(EQUAL_AIM) > 0 || sentBytes > TRAFFIC_AIM * writtenBytes;
-        return "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes%s"
-                .formatted(
-                        writtenBytes, ready.toMillis(), equal.toMillis(), sentBytes, isOver ? ": OVER THE LINE" : "");
+        return "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes"
+                .formatted(writtenBytes, ready.toMillis(), equal.toMillis(), sentBytes);
+    }
+
+    /** Whether it has taken more time or more traffic than is allowed. */
+    boolean isOverTheLine(Duration equal, long sentBytes) {
+        return equal.compareTo(EQUAL_AIM) > 0 || sentBytes > TRAFFIC_AIM * writtenBytes;
     }
 
     /** Waits until a node has exactly what was written; false if time runs out. */

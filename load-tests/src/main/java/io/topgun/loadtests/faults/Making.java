@@ -270,7 +270,12 @@ final class Making {
         }
         Duration equal = Duration.ofNanos(System.nanoTime() - startNanos);
         grid.awaitWhole();
-        figures.add(bulk.inWords(ready, equal, network.counted()));
+        long sentBytes = network.counted();
+        String caughtUp = bulk.inWords(ready, equal, sentBytes);
+        figures.add(caughtUp);
+        if (bulk.isOverTheLine(equal, sentBytes)) {
+            findings.add(FaultsRun.LATE + caughtUp);
+        }
         clients.holds().listen(); // nobody has asked meanwhile
     }
 }
