@@ -193,7 +193,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .apply(HttpMessages.request(request))
                 .thenCompose(response -> {
                     to.write(HttpMessages.head(response, version, isKeptAlive));
-                    return isHead ? leaveOut(response) : send(to, response);
+                    // Who waited for a lock may be answered when the node has stopped its event loops.
+                    return isHead || !to.channel().isActive() ? leaveOut(response) : send(to, response);
                 })
                 .whenComplete((sent, failure) -> to.executor().execute(() -> {
                     if (failure == null) {
