@@ -265,10 +265,11 @@ final class Making {
         node.start(node.data(), USUAL_SNAPSHOT_AFTER);
         node.awaitReady();
         Duration ready = Duration.ofNanos(System.nanoTime() - startNanos);
-        if (!bulk.awaitEqual(node) || !bulk.awaitEqual(other)) {
+        boolean isEqual = bulk.awaitEqual(node);
+        Duration equal = Duration.ofNanos(System.nanoTime() - startNanos);
+        if (!isEqual || !bulk.awaitEqual(other)) {
             throw new IllegalStateException("What was written while " + node + " was away is not everywhere");
         }
-        Duration equal = Duration.ofNanos(System.nanoTime() - startNanos);
         grid.awaitWhole();
         long sentBytes = network.counted();
         String caughtUp = bulk.inWords(ready, equal, sentBytes);
