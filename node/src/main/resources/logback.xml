@@ -15,8 +15,6 @@
   <!-- A port that is taken is told in one sentence by the start itself. -->
   <logger name="org.apache.pekko.io.TcpListener" level="OFF"/>
   <logger name="org.apache.pekko" level="${TOPGUN_PEKKO_LOG:-WARN}"/>
-  <!-- Warns of every connection to a node that went; that it went is told elsewhere. -->
-  <logger name="org.apache.pekko.stream.Materializer" level="${TOPGUN_PEKKO_LOG:-ERROR}"/>
   <!-- Warns of every slot that waits for its home, which is every slot while a node starts. -->
   <logger name="org.apache.pekko.cluster.sharding.ShardRegion" level="${TOPGUN_PEKKO_LOG:-ERROR}"/>
   <!-- Warns, with the whole way there, of each word that a node does not get. -->

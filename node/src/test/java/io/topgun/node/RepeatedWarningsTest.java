@@ -42,6 +42,18 @@ class RepeatedWarningsTest {
     }
 
     @Test
+    void shouldTellWhyAConnectionFailedUnlessTheNodeIsJustAway() {
+        String logger = "org.apache.pekko.stream.Materializer";
+        String failed =
+                "[outbound connection to [pekko://topgun@127.0.0.2:7270], control stream] Upstream failed, cause: ";
+
+        assertTrue(isTold(logger, Level.WARN, failed + "SSLHandshakeException: PKIX path validation", 0));
+        assertFalse(isTold(logger, Level.WARN, failed + "SSLHandshakeException: PKIX path validation", 20_000));
+        assertFalse(isTold(logger, Level.WARN, failed + "StreamTcpException: Tcp command", 0));
+        assertFalse(isTold(logger, Level.WARN, failed + "Association$OutboundStreamStopQuarantinedSignal$:", 0));
+    }
+
+    @Test
     void shouldTellAllErrorsAndAllOfOthers() {
         assertEquals(10, told(REMOTING, Level.ERROR));
         assertEquals(10, told("io.topgun.node.Node", Level.WARN));
