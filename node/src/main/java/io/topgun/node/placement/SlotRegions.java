@@ -14,6 +14,7 @@ import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
@@ -33,7 +34,7 @@ final class SlotRegions {
     SlotRegions(
             ActorSystem<?> system,
             Stripes stripes,
-            Function<Stripes.Stripe, SlotAllocation> allocation,
+            Function<Stripes.Stripe, AbstractShardAllocationStrategy> allocation,
             Function<Slot, Behavior<PartitionReplica.Command>> replica) {
         ClusterShardingSettings settings =
                 ClusterShardingSettings.create(system).withNoPassivationStrategy();
@@ -41,7 +42,8 @@ final class SlotRegions {
             var key = EntityTypeKey.create(PartitionReplica.Command.class, "stripe-" + number);
             var entity = Entity.of(key, slot -> replica.apply(Slot.of(slot.getEntityId())))
                     .withMessageExtractor(new SlotExtractor())
-                    .withAllocationStrategy(allocation.apply(stripes.stripe(number)))
+                    .withAllocationStrategy(
+                            new OrphanedMoves(system, key.name(), allocation.apply(stripes.stripe(number))))
                     .withStopMessage(new PartitionReplica.Stop())
                     .withSettings(settings);
             regions.add(Adapter.toClassic(ClusterSharding.get(system).init(entity)));
