@@ -223,9 +223,11 @@ final class Following {
         source.pieceMs = source.isWhole && shipment.more() ? nowMs - source.firstAskedMs : 0;
         if (source.isWhole && !shipment.more()) {
             source.isWhole = false;
-            if (own != ReplicaState.LIVE && source.sibling.isLive()) {
-                own = ReplicaState.LIVE;
+            if (own != ReplicaState.LIVE && !source.sibling.isLive()) {
+                source.phase = Phase.WAITING; // for the rest, once it is live again
+                return plan(state, nowMs);
             }
+            own = ReplicaState.LIVE;
         }
         List<Ask> asks = new ArrayList<>();
         asks.add(follow(source, state, nowMs));

@@ -122,6 +122,19 @@ class FollowingTest {
         assertEquals(ReplicaState.LIVE, following.own(), "it is lost for good");
     }
 
+    /** Asked for its tail only, it would never make this one live; nor be given up, as long as it is written to. */
+    @Test
+    void shouldCatchUpWhenTheOneItReadsFromWasNotLiveJustAsItsLogEnded() {
+        siblings(sibling(A, ReplicaState.LIVE));
+        siblings(sibling(A, ReplicaState.RETURNING));
+        following.reached(shipment(A, LogPosition.START, true), state, 0);
+        assertEquals(ReplicaState.NEW, following.own());
+        assertEquals(
+                List.of(new Following.Ask.Follow(A, position(A, 9), true)), siblings(sibling(A, ReplicaState.LIVE)));
+        following.reached(shipment(A, position(A, 9), true), state, 0);
+        assertEquals(ReplicaState.LIVE, following.own());
+    }
+
     @Test
     void shouldNotWaitForOthersThatCatchUpWhenItReturns() {
         returnWith();
