@@ -145,23 +145,29 @@ public final class Readiness {
 
     /** Waits for a time, and again if the others get on; whether this node is dispensable then. */
     private CompletableFuture<Boolean> whileCopied(CompletableFuture<Void> dispensable, long timeoutMs, int timesMax) {
-        int before = neededFor(directory.view()).size();
+        ClusterView before = directory.view();
         return dispensable
                 .thenApply(done -> true)
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
                 .thenCompose(isDone -> {
                     ClusterView view = directory.view();
-                    List<Integer> needed = neededFor(view);
-                    boolean getsOn = needed.size() < before
-                            || needed.stream()
-                                    .anyMatch(one ->
-                                            isCopied(one, view) || view.moving().contains(one));
-                    if (isDone || !getsOn || timesMax == 1) {
+                    if (isDone || !isWorthStaying(before, view) || timesMax == 1) {
                         return CompletableFuture.completedFuture(isDone);
                     }
-                    LOG.info("This node stays while others copy {} of its partitions", needed.size());
+                    LOG.info(
+                            "This node stays while others copy {} of its partitions",
+                            neededFor(view).size());
                     return whileCopied(dispensable, timeoutMs, timesMax - 1);
                 });
+    }
+
+    /** Whether the others have got on, or have had no time to: one has just come, or gone silent, and nothing is placed until that is given up. */
+    boolean isWorthStaying(ClusterView before, ClusterView now) {
+        List<Integer> needed = neededFor(now);
+        return needed.size() < neededFor(before).size()
+                || staying(now).count() != staying(before).count()
+                || needed.stream()
+                        .anyMatch(one -> isCopied(one, now) || now.moving().contains(one));
     }
 
     private static boolean isCopied(int partition, ClusterView view) {

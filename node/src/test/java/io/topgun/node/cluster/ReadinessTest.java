@@ -212,6 +212,18 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldStayForLongerWhenAnotherNodeHasJustGoneSilent() {
+        NodeInfo own = node(1, true, all(ReplicaState.LIVE));
+        NodeInfo empty = node(2, false, Replicas.NONE);
+        NodeInfo heir = node(3, false, all(ReplicaState.LIVE));
+        ClusterView before = new ClusterView(id(1), List.of(own, empty, heir));
+        ClusterView after = new ClusterView(id(1), List.of(own, empty, heir.reachable(false)));
+        Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
+        assertTrue(readiness.isWorthStaying(before, after));
+        assertFalse(readiness.isWorthStaying(after, after));
+    }
+
+    @Test
     void shouldNotStayForOneThatHasNobodyToCopyFrom() throws Exception {
         nodes.set(node(1, true, all(ReplicaState.NEW)), node(2, false, all(ReplicaState.NEW)));
         new Readiness(nodes, 3, () -> Awaited.NOBODY)
