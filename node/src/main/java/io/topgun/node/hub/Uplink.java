@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * What this node's hub was promised by another node's: which maps of which partitions it forwards, and how much of that has come.
  *
  * <p>One wish is under way at a time. It is sent again until it is confirmed, as messages between nodes may be lost. Bundles wait for
- * one in front of them, as a large one of an earlier version is overtaken; when it does not come between the first confirmations behind two
- * ticks it is lost.
+ * one in front of them, which is given up when it does not come between the first confirmations behind two ticks: a link that is full
+ * leaves out many, and clients are not to compare for each.
  */
 final class Uplink {
     /** Bundles that wait for one in front of them at most. */
