@@ -52,6 +52,10 @@ final class Placement {
         boolean isLive = copies.containsValue(ReplicaState.LIVE);
         return held.entrySet().stream()
                 .filter(node -> !holds(node.getValue(), slot.partition()))
+                // A coordinator may not know the last slots of the one before it, and two replicas would write one
+                // journal.
+                .filter(node ->
+                        !copies.getOrDefault(node.getKey(), ReplicaState.ABSENT).isRunning())
                 .max(Comparator.<Map.Entry<String, Set<Slot>>>comparingInt(
                                 node -> switch (copies.getOrDefault(node.getKey(), ReplicaState.ABSENT)) {
                                     case STORED -> 2;

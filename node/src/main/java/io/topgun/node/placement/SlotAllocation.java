@@ -80,7 +80,9 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         now.nodes()
                 .forEach(node -> copies.put(node.id().address(), node.replicas().of(slot.partition())));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
-        boolean isAsked = current.containsKey(requester) || isMissing.test(slot.partition());
+        // And a region goes on asking when the only copy is lost, for which the partition is to wait.
+        boolean isAsked =
+                (current.containsKey(requester) && now.hasCopy(slot.partition())) || isMissing.test(slot.partition());
         Optional<String> home = plan.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held))
                 .or(() -> isAsked ? placement.home(slot, held, copies) : Optional.empty());
         for (ActorRef region : current.keySet()) {
@@ -120,7 +122,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         int lacking = (int) stripe.partitions()
                 .filter(partition -> !allLive.test(partition) && !handedOff.contains(partition))
                 .count();
-        int movesMax = stripe.knowsOthers() ? stripe.partOf(MOVES_MAX) - lacking : 0;
+        int movesMax = stripe.knowsOthers() && areHeardOf(held.keySet(), now) ? stripe.partOf(MOVES_MAX) - lacking : 0;
         planned.keySet().removeIf(slot -> !moving.contains(slot) && allLive.test(slot.partition())); // came to nothing
         Map<String, Set<Slot>> then = afterwards(held, moving);
         Set<Slot> going = placement.surplus(then, moving, allLive, movesMax);
@@ -136,6 +138,11 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         stripe.holds(afterwards(held, moving));
         announce(moving, held, untold);
         return going;
+    }
+
+    /** One that only sharding knows makes the shares smaller, and is not among those by which a partition is found to lack a replica. */
+    private static boolean areHeardOf(Set<String> nodes, ClusterView now) {
+        return now.nodes().stream().map(node -> node.id().address()).toList().containsAll(nodes);
     }
 
     /** A replica is live until it has handed over, and a node that leaves meanwhile would count on it. */

@@ -199,14 +199,16 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
 
     /** What was sent to a slot may have been lost behind its placement, and with it the start of its replica. */
     private void startEmpty(Placed placed) {
+        ClusterView view = directory.view();
         Set<String> staying = new HashSet<>();
-        for (NodeInfo node : directory.view().nodes()) {
+        for (NodeInfo node : view.nodes()) {
             if (!node.isLeaving()) {
                 staying.add(node.id().address());
             }
         }
         placed.empty().forEach((slot, address) -> {
-            if (staying.contains(address)) {
+            boolean isAwaited = !view.hasCopy(slot.partition()) && !vacancies.isMissing(slot.partition());
+            if (staying.contains(address) && !isAwaited) {
                 regions.start(slot);
             }
         });

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import scala.collection.immutable.IndexedSeq;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.jdk.javaapi.OptionConverters;
+import scala.util.Try;
 
 /** The strategies asked as their coordinators ask them, step by step, when a fourth node has joined three. */
 class RebalanceTest {
@@ -170,6 +173,40 @@ class RebalanceTest {
     void shouldMoveNothingWhenAStripeHasNotToldWhatItHolds() {
         IntStream.range(1, stripes.count()).forEach(stripe -> assertEquals(Set.of(), rebalance(stripe)));
         assertEquals(8, rebalance(0).size());
+    }
+
+    @Test
+    void shouldMoveNeitherOfTwoReplicasWhenThoseWhoHaveJoinedAreNotHeardOfYet() {
+        homes.remove(REGIONS.of(1));
+        homes.put(Adapter.toClassic(fourth.ref()), homes.remove(REGIONS.of(2)));
+        tell();
+        homes.put(REGIONS.of(5), new HashSet<>());
+        homes.put(REGIONS.of(6), new HashSet<>());
+        assertEquals(Set.of(), rebalance());
+    }
+
+    /** A region asks again and again, also the next coordinator. */
+    @Test
+    void shouldPlaceNothingThatWasAskedForBeforeTheOnlyCopyWasLostUntilThatIsGivenUp() {
+        homes.values().forEach(Set::clear);
+        tell();
+        assertEquals(Optional.empty(), askedByARegion("0#1"));
+        areMissing = true;
+        assertTrue(askedByARegion("0#1").isPresent());
+    }
+
+    /** As a coordinator may have forgotten that takes over from a majority which has left at once. */
+    @Test
+    void shouldPlaceNothingBesideAReplicaThatOnlyItsNodeTellsOf() {
+        homes.values().forEach(Set::clear);
+        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            assertEquals(Optional.of(Adapter.toClassic(fourth.ref())), askedByARegion(new Slot(partition, 3).id()));
+        }
+    }
+
+    private Optional<ActorRef> askedByARegion(String slot) {
+        var home = strategies.get(stripe(slot)).allocateShard(REGIONS.of(1), slot, current(stripe(slot)));
+        return OptionConverters.toJava(home.value()).map(Try::get);
     }
 
     private List<Integer> sizes() {
