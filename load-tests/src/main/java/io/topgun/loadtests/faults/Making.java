@@ -88,7 +88,10 @@ final class Making {
         if (step.fault() != Fault.DISK_FULL) { // that one moves a node to a small disk first
             scaling.beginChurn(step);
         }
+        long beganNanos = System.nanoTime();
         makeAndHeal(step);
+        Duration whole = Duration.ofNanos(System.nanoTime() - beganNanos);
+        figures.add("all replicas live %,d ms after the fault began".formatted(whole.toMillis()));
         scaling.endChurn(step, last);
         clients.watch(grid.addresses());
         return step.fault() == Fault.KILL_ALL
