@@ -19,6 +19,8 @@ final class Followers {
     private final Map<NodeId, Long> having = new HashMap<>();
     private final Queue<Waiter> waiting = new ArrayDeque<>();
     private Collection<NodeId> siblings = List.of();
+    /** Those, and the ones that run and cannot be reached. */
+    private Collection<NodeId> known = List.of();
 
     /** One who waits; told whether another replica has the change in its journal. */
     private record Waiter(long seq, long deadlineMs, Consumer<Boolean> whenDone) {}
@@ -46,11 +48,17 @@ final class Followers {
         asking.remove(who);
     }
 
-    /** These are there from now on; without any, nobody waits any longer. */
-    void siblings(Collection<NodeId> now) {
-        // One that has just begun may ask before it is heard of here, and would not ask again soon.
-        siblings.stream().filter(one -> !now.contains(one)).forEach(asking::remove);
-        siblings = List.copyOf(now);
+    /** These are there from now on; without any that can be reached, nobody waits any longer. */
+    void siblings(List<Sibling> now) {
+        List<NodeId> running = now.stream()
+                .filter(one -> one.state().isRunning())
+                .map(Sibling::id)
+                .toList();
+        // One that has just begun may ask before it is heard of here, and one that is missed may not know that it is.
+        // Neither would ask again soon.
+        known.stream().filter(one -> !running.contains(one)).forEach(asking::remove);
+        known = running;
+        siblings = now.stream().filter(Sibling::isRunning).map(Sibling::id).toList();
         having.keySet().removeIf(who -> !siblings.contains(who) && !asking.containsKey(who));
         if (siblings.isEmpty()) {
             giveUp();

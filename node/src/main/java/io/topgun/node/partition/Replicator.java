@@ -162,7 +162,7 @@ final class Replicator {
                 && !following.running().contains(comparison.get().with().id())) {
             comparison = Optional.empty();
         }
-        shipping.siblings(following.running());
+        shipping.siblings(siblings);
         lagIs(shipping.lag());
         patrol.siblings(siblings);
         handOver.ask(state);

@@ -6,7 +6,6 @@ import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,10 +58,10 @@ final class Shipping {
         }
     }
 
-    /** Those who can follow are these from now on. */
-    void siblings(Collection<NodeId> now) {
+    /** The siblings are these from now on. */
+    void siblings(List<Sibling> now) {
         followers.siblings(now);
-        laps.retain(now);
+        laps.retain(now.stream().filter(Sibling::isRunning).map(Sibling::id).toList());
         tail.trim(followers.allHave());
     }
 

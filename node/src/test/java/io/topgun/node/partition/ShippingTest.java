@@ -14,6 +14,7 @@ import io.topgun.protocol.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a sibling is sent of a log, and when. */
@@ -32,7 +33,13 @@ class ShippingTest {
 
     ShippingTest() {
         shipping.restart(0);
-        shipping.siblings(List.of(A, B));
+        siblings(A, B);
+    }
+
+    private void siblings(NodeId... live) {
+        shipping.siblings(Stream.of(live)
+                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true))
+                .toList());
     }
 
     private void write(String key) {
@@ -92,14 +99,14 @@ class ShippingTest {
         write("k1");
         assertEquals(Optional.empty(), follow(late, at(1), false));
         assertEquals(1, shipping.lag(), "nobody who is known to be there has it");
-        shipping.siblings(List.of(A));
-        shipping.siblings(List.of(A, late));
+        siblings(A);
+        siblings(A, late);
         assertEquals(0, shipping.lag());
         write("k2");
         List<Shipping.Addressed> answers = shipping.answers(state, ReplicaState.LIVE);
         assertEquals(List.of(late), answers.stream().map(Shipping.Addressed::to).toList());
         assertEquals(Optional.empty(), follow(late, at(2), false));
-        shipping.siblings(List.of(A));
+        siblings(A);
         assertEquals(2, shipping.lag());
         write("k3");
         assertEquals(List.of(), shipping.answers(state, ReplicaState.LIVE), "it is gone");
