@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.protocol.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +105,16 @@ public final class LocalReplicas {
     /** The replica of a partition that its siblings reach here, if there is one, though it may hand over. */
     Optional<Live> reachable(int partition) {
         return Optional.ofNullable(byPartition.get(partition));
+    }
+
+    /** Hands on what another node has for a replica. Where none runs any more, operations are refused, to go to a sibling at once. */
+    void deliver(int partition, PartitionReplica.Command command, Peers peers) {
+        Live replica = byPartition.get(partition);
+        if (replica != null) {
+            replica.tell(command, peers);
+        } else if (command instanceof Submit submit) {
+            submit.toApply(peers).refuse(ErrorCode.NOT_PERSISTED, "the replica has stopped");
+        }
     }
 
     /** What the replicas here tell and are told by others. */

@@ -26,7 +26,7 @@ public final class RemotePeers implements Peers {
     @Override
     public void tell(NodeId to, int partition, PartitionReplica.Command command) {
         if (to.equals(self)) {
-            deliver(partition, command);
+            replicas.deliver(partition, command, this);
         } else if (command instanceof Replication.Exchange exchange) {
             links.send(to, new ExchangePost(to, partition, exchange));
         } else {
@@ -41,13 +41,9 @@ public final class RemotePeers implements Peers {
 
     private void arrived(ClusterMessage message) {
         if (message instanceof ExchangePost post && post.to().equals(self)) {
-            deliver(post.partition(), post.exchange());
+            replicas.deliver(post.partition(), post.exchange(), this);
         } else if (message instanceof Post post && post.to().equals(self)) {
-            deliver(post.partition(), post.command());
+            replicas.deliver(post.partition(), post.command(), this);
         }
-    }
-
-    private void deliver(int partition, PartitionReplica.Command command) {
-        replicas.reachable(partition).ifPresent(replica -> replica.tell(command, this));
     }
 }

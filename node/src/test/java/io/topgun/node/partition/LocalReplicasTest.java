@@ -40,6 +40,18 @@ class LocalReplicasTest {
         assertEquals(1, inbox.getAllReceived().size());
     }
 
+    /** The other node would wait until it hears that the replica has moved. */
+    @Test
+    void shouldRefuseOperationsOfOtherNodesWhenTheReplicaHasStopped() {
+        TestInbox<Submit.Result> answers = TestInbox.create();
+        List<Op> ops = List.of(new Op(1, "m", "k", Histories.value(1, 1)));
+        new LocalReplicas()
+                .deliver(0, new Submit(1, ops, 10, List.of(), Level.PERSISTED, answers.getRef()), Peers.NONE);
+        assertEquals(
+                ErrorCode.NOT_PERSISTED,
+                answers.receiveMessage().rejections().getFirst().code());
+    }
+
     /** Other nodes would pile them up there, as each asks the next replica after a while. */
     @Test
     void shouldRefuseOperationsOfOtherNodesThatAReplicaHasNoRoomForWhileItWaitsForItsJournal() {
