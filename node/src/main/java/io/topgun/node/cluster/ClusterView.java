@@ -67,11 +67,6 @@ public record ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete,
         return count;
     }
 
-    /** Whether a new replica of a partition has something to read or to wait for; else it is live at once, and empty. */
-    public boolean hasCopy(int partition) {
-        return count(partition, state -> state != ReplicaState.ABSENT && state != ReplicaState.NEW) > 0;
-    }
-
     /** Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has. */
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations

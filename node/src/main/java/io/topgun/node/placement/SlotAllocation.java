@@ -35,29 +35,30 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     private final int replicationFactor;
     private final Placement placement;
     private final Supplier<ClusterView> view;
-    private final IntPredicate isMissing;
+    private final Demand demand;
     /** Where the slots that were taken from a node are to go. */
     private final Map<Slot, String> planned = new HashMap<>();
+
+    /** As {@link Vacancies#isWanted}. */
+    @FunctionalInterface
+    interface Demand {
+        boolean isWanted(int partition, ClusterView now, boolean isAsked);
+    }
 
     /**
      * A strategy.
      *
      * @param self this node's address, which its own region's reference does not have
      * @param replicationFactor replicas of each partition, where there are as many nodes
-     * @param isMissing whether a partition is to get another replica now
      */
     SlotAllocation(
-            Address self,
-            Stripes.Stripe stripe,
-            int replicationFactor,
-            Supplier<ClusterView> view,
-            IntPredicate isMissing) {
+            Address self, Stripes.Stripe stripe, int replicationFactor, Supplier<ClusterView> view, Demand demand) {
         this.self = self;
         this.stripe = stripe;
         this.replicationFactor = replicationFactor;
         this.placement = new Placement(replicationFactor, stripe::ofOthers);
         this.view = view;
-        this.isMissing = isMissing;
+        this.demand = demand;
     }
 
     @Override
@@ -67,7 +68,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     }
 
     private Future<ActorRef> allocate(ActorRef requester, Slot slot, Map<ActorRef, IndexedSeq<String>> current) {
-        Optional<String> plan = Optional.ofNullable(planned.remove(slot));
+        Optional<String> target = Optional.ofNullable(planned.remove(slot));
         ClusterView now = view.get();
         // What was asked for on behalf of a node that has left since is asked for ten times a second, until one comes.
         if (now.nodes().stream()
@@ -79,12 +80,12 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         Map<String, ReplicaState> copies = new HashMap<>();
         now.nodes()
                 .forEach(node -> copies.put(node.id().address(), node.replicas().of(slot.partition())));
+        Optional<String> plan = target.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
-        // And a region goes on asking when the only copy is lost, for which the partition is to wait.
-        boolean isAsked =
-                (current.containsKey(requester) && now.hasCopy(slot.partition())) || isMissing.test(slot.partition());
-        Optional<String> home = plan.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held))
-                .or(() -> isAsked ? placement.home(slot, held, copies) : Optional.empty());
+        if (!demand.isWanted(slot.partition(), now, plan.isPresent() || current.containsKey(requester))) {
+            return noHome();
+        }
+        Optional<String> home = plan.or(() -> placement.home(slot, held, copies));
         for (ActorRef region : current.keySet()) {
             if (home.filter(node(region)::equals).isPresent()) {
                 if (!current.containsKey(requester)) {

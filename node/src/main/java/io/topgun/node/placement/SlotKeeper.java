@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -95,7 +94,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                     vacancies,
                     leftovers,
                     directory,
-                    startRegions(context.getSystem(), settings, directory, vacancies::isMissing, replica));
+                    startRegions(context.getSystem(), settings, directory, vacancies::isWanted, replica));
         }));
     }
 
@@ -198,8 +197,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     }
 
     /** What was sent to a slot may have been lost behind its placement, and with it the start of its replica. */
-    private void startEmpty(Placed placed) {
-        ClusterView view = directory.view();
+    private void startEmpty(Placed placed, ClusterView view) {
         Set<String> staying = new HashSet<>();
         for (NodeInfo node : view.nodes()) {
             if (!node.isLeaving()) {
@@ -207,20 +205,21 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
             }
         }
         placed.empty().forEach((slot, address) -> {
-            boolean isAwaited = !view.hasCopy(slot.partition()) && !vacancies.isMissing(slot.partition());
-            if (staying.contains(address) && !isAwaited) {
+            if (staying.contains(address) && vacancies.isWanted(slot.partition(), view, true)) {
                 regions.start(slot);
             }
         });
     }
 
     private void startMissing(Placed placed) {
-        startEmpty(placed);
+        ClusterView view = directory.view();
         long nowMs = NodeClock.awakeMs();
+        vacancies.observe(view, nowMs);
+        startEmpty(placed, view); // first: with what is placed their partitions lack nothing
         asked.values().removeIf(at -> nowMs - at >= PATIENCE_MS);
         Set<Integer> waiting = Set.copyOf(asked.keySet());
         for (Slot slot : vacancies.missing(
-                directory.view(),
+                view,
                 placed::openTo,
                 (node, partition) -> Math.max(directory.slot(node, partition), placed.slot(node, partition)))) {
             // Else what was asked for and has no place yet would be asked for again, under a number that was given up
@@ -236,13 +235,13 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
             ActorSystem<?> system,
             ClusterSettings settings,
             DistributedDirectory directory,
-            IntPredicate isMissing,
+            SlotAllocation.Demand demand,
             Function<Slot, Behavior<PartitionReplica.Command>> replica) {
         Address self = Cluster.get(system).selfMember().address();
         return new SlotRegions(
                 system,
                 new Stripes(system.settings().config().getInt(ReplicasChecker.STRIPES), directory::moving),
-                stripe -> new SlotAllocation(self, stripe, settings.replicas(), directory::view, isMissing),
+                stripe -> new SlotAllocation(self, stripe, settings.replicas(), directory::view, demand),
                 replica);
     }
 }

@@ -41,6 +41,9 @@ public final class Vacancies {
     /** Partitions that lacked a slot at the last look; never changed once it is here. */
     private volatile BitSet lacking = new BitSet();
 
+    /** Those of them that had no source then: nobody is waited for, and they begin with what there is. */
+    private volatile BitSet beginning = new BitSet();
+
     private volatile Awaited awaited = Awaited.NOBODY;
 
     private List<NodeInfo> before = List.of();
@@ -152,6 +155,7 @@ public final class Vacancies {
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         List<Slot> missing = new ArrayList<>();
         BitSet lacked = (BitSet) lacking.clone();
+        BitSet begun = (BitSet) beginning.clone();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             Predicate<NodeInfo> isOpen = openTo.apply(partition);
             int hosts = (int) staying.stream().filter(isOpen).count();
@@ -164,6 +168,7 @@ public final class Vacancies {
                 numbers[partition] = taken;
             }
             lacked.set(partition, count > 0);
+            begun.set(partition, count > 0 && !hasSource(partition, view));
             for (; count > 0; count--) {
                 // One that is on its way from node to node has no place, and would come back beside another number.
                 long known = numbers[partition] & ~taken;
@@ -173,6 +178,7 @@ public final class Vacancies {
             }
         }
         lacking = lacked;
+        beginning = begun;
         // Sharding places few slots at a time, in an order of its own, and a node that leaves does not wait for long.
         List<Slot> first = missing.stream()
                 .filter(slot -> isAboutToGo(slot.partition(), view, slots))
@@ -189,9 +195,22 @@ public final class Vacancies {
                                         && !node.replicas().of(partition).isRunning()));
     }
 
-    /** Whether a partition lacked a slot at the last look. Safe to be asked from any thread. */
-    boolean isMissing(int partition) {
-        return lacking.get(partition);
+    /**
+     * Whether a partition is to get another replica now, by the last look. Safe to be asked from any thread.
+     *
+     * @param isAsked whether that was decided before; it holds no more once all are gone that the replica was to read from, as it would be
+     *     live with nothing, or something old
+     */
+    boolean isWanted(int partition, ClusterView now, boolean isAsked) {
+        return hasSource(partition, now) ? isAsked || lacking.get(partition) : beginning.get(partition);
+    }
+
+    private static boolean hasSource(int partition, ClusterView view) {
+        return view.nodes().stream().anyMatch(node -> switch (node.replicas().of(partition)) {
+            case LIVE -> true;
+            case STORED, RETURNING -> !node.isLeaving();
+            case ABSENT, HANDED_OVER, NEW -> false;
+        });
     }
 
     /** The numbers of a partition's slots, as bits. */

@@ -1,6 +1,8 @@
 package io.topgun.node.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.Awaited;
@@ -11,6 +13,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is to be started when all nodes were stopped, or all that had a partition are gone. */
 class LostNodesTest extends SeenNodes {
@@ -47,6 +51,23 @@ class LostNodesTest extends SeenNodes {
         nodes.remove(3);
         nowMs += RECOVERY_MS;
         assertEquals(Set.of(0, 1), missing(), "they are given up");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ABSENT", "HANDED_OVER"})
+    void shouldWantNoMoreWhatWasAskedForWhenTheOnlyOneToReadFromGoes(ReplicaState elsewhere) {
+        live(1, 0);
+        node(2, 1, false, elsewhere, -1);
+        assertEquals(Set.of(1), missing());
+        assertTrue(vacancies.isWanted(0, view(), false));
+        node(1, 1, true, ReplicaState.STORED, -1);
+        assertFalse(vacancies.isWanted(0, view(), true), "also before the next look");
+        nodes.remove(1);
+        missing();
+        assertFalse(vacancies.isWanted(0, view(), true));
+        nowMs += RECOVERY_MS;
+        missing();
+        assertTrue(vacancies.isWanted(0, view(), false), "it is given up");
     }
 
     @Test

@@ -45,7 +45,7 @@ class RebalanceTest {
     private final TreeSet<String> inProgress = new TreeSet<>();
     private final List<NodeInfo> told = new ArrayList<>();
     private final List<Set<Integer>> announced = new ArrayList<>();
-    private boolean areMissing;
+    private SlotAllocation.Demand demand = SeenNodes.vacancies(Map.of())::isWanted;
     private final Stripes stripes = new Stripes(8, announced::add);
     private final List<SlotAllocation> strategies = IntStream.range(0, stripes.count())
             .mapToObj(stripe -> new SlotAllocation(
@@ -53,7 +53,7 @@ class RebalanceTest {
                     stripes.stripe(stripe),
                     3,
                     () -> new ClusterView(new NodeId(FOURTH, 1), told),
-                    partition -> areMissing))
+                    (partition, now, isAsked) -> demand.isWanted(partition, now, isAsked)))
             .toList();
 
     @BeforeEach
@@ -162,7 +162,7 @@ class RebalanceTest {
     @Test
     void shouldHaveNextToNothingToMoveWhenAllStripesHavePlacedTheirSlotsAtOnce() {
         homes.values().forEach(Set::clear);
-        areMissing = true;
+        demand = (partition, now, isAsked) -> true;
         IntStream.rangeClosed(5, 20).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
         tell();
         IntStream.range(0, 3 * Partitions.COUNT).forEach(i -> allocate(new Slot(i / 3, i % 3).id()));
@@ -187,12 +187,12 @@ class RebalanceTest {
 
     /** A region asks again and again, also the next coordinator. */
     @Test
-    void shouldPlaceNothingThatWasAskedForBeforeTheOnlyCopyWasLostUntilThatIsGivenUp() {
+    void shouldPlaceNothingThatWasPlannedOrAskedForWhenAllWhoHadItAreLost() {
+        String slot = rebalance().iterator().next();
         homes.values().forEach(Set::clear);
         tell();
+        assertEquals(Optional.empty(), askedByARegion(slot));
         assertEquals(Optional.empty(), askedByARegion("0#1"));
-        areMissing = true;
-        assertTrue(askedByARegion("0#1").isPresent());
     }
 
     /** As a coordinator may have forgotten that takes over from a majority which has left at once. */

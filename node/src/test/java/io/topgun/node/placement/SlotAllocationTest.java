@@ -77,7 +77,7 @@ class SlotAllocationTest {
                 system,
                 new Stripes(8, moving -> {}),
                 stripe -> new SlotAllocation(
-                        cluster.selfMember().address(), stripe, FACTOR, this::view, partition -> true),
+                        cluster.selfMember().address(), stripe, FACTOR, this::view, (partition, now, isAsked) -> true),
                 slot -> slot(name, slot)));
     }
 

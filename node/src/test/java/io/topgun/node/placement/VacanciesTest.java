@@ -45,7 +45,7 @@ class VacanciesTest extends SeenNodes {
         List<Slot> missing = vacancies.missing(view(), partition -> node -> partition == 5, this::slot);
 
         assertEquals(List.of(new Slot(5, 0)), missing);
-        assertTrue(vacancies.isMissing(4));
+        assertTrue(vacancies.isWanted(4, view(), false));
     }
 
     @Test
