@@ -155,7 +155,7 @@ public final class Readiness {
                         return CompletableFuture.completedFuture(isDone);
                     }
                     LOG.info(
-                            "This node stays while others copy {} of its partitions",
+                            "This node stays until others have {} more of its partitions",
                             neededFor(view).size());
                     return whileCopied(dispensable, timeoutMs, timesMax - 1);
                 });
@@ -165,7 +165,10 @@ public final class Readiness {
     boolean isWorthStaying(ClusterView before, ClusterView now) {
         List<Integer> needed = neededFor(now);
         return needed.size() < neededFor(before).size()
-                || staying(now).count() != staying(before).count()
+                || !staying(now)
+                        .map(NodeInfo::id)
+                        .toList()
+                        .equals(staying(before).map(NodeInfo::id).toList())
                 || needed.stream()
                         .anyMatch(one -> isCopied(one, now) || now.moving().contains(one));
     }
