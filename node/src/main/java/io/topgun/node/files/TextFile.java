@@ -2,11 +2,11 @@ package io.topgun.node.files;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** A file of lines that is read and replaced as a whole; what goes wrong is an {@link UncheckedIOException} that names it. */
 public final class TextFile {
@@ -21,22 +21,13 @@ public final class TextFile {
         }
     }
 
-    /** The disk has them when it returns; whatever happens before, all of these lines or all of those it had. */
+    /** As {@link WholeFile#replace}. */
     public static void replace(Path file, List<String> lines) {
         try {
-            Path draft = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(draft, lines);
-            sync(draft); // else a power failure could leave the new name with nothing behind it
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            sync(file.toAbsolutePath().resolveSibling("."));
+            String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+            WholeFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot write " + file + ": " + e, e);
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
         }
     }
 }

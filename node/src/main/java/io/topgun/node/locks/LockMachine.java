@@ -1,5 +1,6 @@
 package io.topgun.node.locks;
 
+import io.topgun.node.files.WholeFile;
 import io.topgun.protocol.CborReader;
 import io.topgun.protocol.CborWriter;
 import java.io.File;
@@ -26,7 +27,6 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +157,7 @@ final class LockMachine extends BaseStateMachine {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
         if (snapshot != null) {
             File file = snapshot.getFile().getPath().toFile();
-            MD5FileUtil.verifySavedMD5(file, snapshot.getFile().getFileDigest());
+            MD5FileUtil.verifySavedMD5(file, MD5FileUtil.computeMd5ForFile(file));
             table = LockTable.read(new CborReader(Files.readAllBytes(file.toPath())));
             setLastAppliedTermIndex(snapshot.getTermIndex());
         }
@@ -172,9 +172,7 @@ final class LockMachine extends BaseStateMachine {
         table.write(bytes);
         MD5Hash digest = MD5Hash.newInstance(MD5FileUtil.newMD5().digest(bytes.toByteArray()));
         MD5FileUtil.saveMD5File(file, digest); // first: a snapshot without it would not be read
-        try (AtomicFileOutputStream out = new AtomicFileOutputStream(file)) {
-            out.write(bytes.toByteArray());
-        }
+        WholeFile.replace(file.toPath(), bytes.toByteArray());
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
         return last.getIndex();
     }

@@ -1,5 +1,6 @@
 package io.topgun.node.locks;
 
+import io.topgun.node.files.WholeFile;
 import io.topgun.protocol.CborReader;
 import io.topgun.protocol.CborWriter;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import org.apache.ratis.util.AtomicFileOutputStream;
 
 /**
  * A group as a node knows it.
@@ -66,10 +66,7 @@ record Standing(UUID id, Set<Long> founders, boolean isNoted, boolean hasDecided
         CborWriter out = new CborWriter();
         out.array(founders.size());
         founders.forEach(out::integer);
-        try (AtomicFileOutputStream file =
-                new AtomicFileOutputStream(own.resolve(FOUNDERS).toFile())) {
-            file.write(out.toByteArray());
-        }
+        WholeFile.replace(own.resolve(FOUNDERS), out.toByteArray());
     }
 
     boolean isKept(Path dir) {
@@ -80,7 +77,7 @@ record Standing(UUID id, Set<Long> founders, boolean isNoted, boolean hasDecided
     void note(Path dir) throws IOException {
         Path note = in(dir).resolve(hasDecided ? DECIDED : NOTED);
         if (progress() > 0 && !Files.exists(note)) {
-            new AtomicFileOutputStream(note.toFile()).close();
+            WholeFile.replace(note, new byte[0]);
         }
     }
 

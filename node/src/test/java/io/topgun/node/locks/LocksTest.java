@@ -188,7 +188,7 @@ class LocksTest {
     void shouldGiveNoFirstLockWhileANodeCannotNoteItAndHaveThatSaySoOnce() throws IOException {
         Standing founded = Standing.found(Set.of(3L));
         founded.keep(dir.resolve("leader"));
-        Path obstacle = founded.in(dir.resolve("voteless")).resolve("noted.tmp");
+        Path obstacle = founded.in(dir.resolve("voteless")).resolve("noted.new");
         Files.createDirectories(obstacle.resolve("full"));
         Group leader = leaderOf(group(dir.resolve("voteless")));
 

@@ -1,0 +1,28 @@
+package io.topgun.node.files;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/** A file that is there as a whole or not at all, also behind a power failure or on a full disk. */
+public final class WholeFile {
+    private WholeFile() {}
+
+    /** The disk has them when it returns; whatever happens before, all of these bytes or all of those it had. */
+    public static void replace(Path file, byte[] bytes) throws IOException {
+        Path draft = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(draft, bytes);
+        sync(draft); // else a power failure could leave the new name with nothing behind it
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        sync(file.toAbsolutePath().resolveSibling("."));
+    }
+
+    /** Waits until the disk has what a file holds, or the names in a directory. */
+    public static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+}
