@@ -10,7 +10,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -31,6 +30,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -39,6 +39,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,6 @@ final class Raft implements AutoCloseable {
     private static final TimeDuration STAND_AGAIN = TimeDuration.valueOf(3, TimeUnit.SECONDS);
 
     private static final long HAND_ON_WITHIN_MS = 2_000;
-    /** Each takes a thread, and a leader asks again and again while the disk here hangs. */
-    private static final int ANSWERING_MAX = 16;
     /** A remote message has to hold it. */
     private static final SizeInBytes MESSAGE = SizeInBytes.valueOf("64KB");
 
@@ -74,7 +73,7 @@ final class Raft implements AutoCloseable {
     private final LockMachine machine;
     private final ClientId client = ClientId.randomId();
     private final TimeDuration changeWithin;
-    private final Semaphore answering = new Semaphore(ANSWERING_MAX);
+    private final RaftAnswers answers;
     private final Unflushed unflushed = new Unflushed();
     private volatile boolean isToBeginAgain;
 
@@ -93,6 +92,7 @@ final class Raft implements AutoCloseable {
 
     private Raft(RaftServer server, Standing group, LockMachine machine, TimeDuration changeWithin) {
         this.server = server;
+        this.answers = new RaftAnswers(server);
         this.group = group;
         this.machine = machine;
         this.changeWithin = changeWithin;
@@ -207,19 +207,26 @@ final class Raft implements AutoCloseable {
 
     /** What this server answers to another one. */
     byte[] answer(RaftPost.Kind kind, byte[] request) throws IOException {
-        if (!answering.tryAcquire()) {
-            throw new IOException("Earlier questions still wait for the disk");
+        if (!isAlive()) {
+            beginAgainFor(kind);
+            throw new IOException("This node's part in locks has ended");
         }
-        byte[] reply;
-        try {
-            reply = RaftPost.answer(server, kind, request);
-        } finally {
-            answering.release();
-        }
+        byte[] reply = answers.to(kind, request);
         if (hasForeign()) {
             endDivision();
         }
         return reply;
+    }
+
+    /**
+     * Who is asked has ended too early: it is to vote again, or the change that takes its vote is not through. No candidate brings back one
+     * that would stand itself, as two who have missed that they are no voters would do that for each other for ever.
+     */
+    private void beginAgainFor(RaftPost.Kind question) throws IOException {
+        boolean isWanted = question != RaftPost.Kind.VOTE || !voters().contains(storeId(server.getId()));
+        if (isWanted && division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
+            isToBeginAgain = true;
+        }
     }
 
     /** Nobody may open its files again before it is done. */
@@ -253,7 +260,7 @@ final class Raft implements AutoCloseable {
         return division().getInfo().isLeaderReady();
     }
 
-    /** Whether it has ended to be started again, which nobody else asks for. */
+    /** Whether it has ended and is to be started again, though nobody invites it. */
     boolean isToBeginAgain() {
         return isToBeginAgain;
     }
@@ -265,8 +272,9 @@ final class Raft implements AutoCloseable {
 
     /** The store of the node that decides; 0 if it is not known. */
     long leader() throws IOException {
-        RaftPeerId leader = division().getInfo().getLeaderId();
-        return leader == null ? 0 : storeId(leader);
+        DivisionInfo info = division().getInfo();
+        RaftPeerId leader = info.getLeaderId();
+        return leader == null || answers.isLeaderMadeUp(info.getCurrentTerm()) ? 0 : storeId(leader);
     }
 
     /** By the ids of their stores; those of this node's last knowledge. */

@@ -66,23 +66,6 @@ public final class RaftPost implements RpcType {
         return parameters;
     }
 
-    /** What a server answers to another one. */
-    static byte[] answer(RaftServer server, Kind kind, byte[] request) throws IOException {
-        return switch (kind) {
-            case VOTE ->
-                server.requestVote(RequestVoteRequestProto.parseFrom(request)).toByteArray();
-            case APPEND ->
-                server.appendEntries(AppendEntriesRequestProto.parseFrom(request))
-                        .toByteArray();
-            case SNAPSHOT ->
-                server.installSnapshot(InstallSnapshotRequestProto.parseFrom(request))
-                        .toByteArray();
-            case ELECTION ->
-                server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request))
-                        .toByteArray();
-        };
-    }
-
     /**
      * Says of a follower's log no more than was compared, as the appender of Ratis believes it.
      *

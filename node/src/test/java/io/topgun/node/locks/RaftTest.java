@@ -1,112 +1,30 @@
 package io.topgun.node.locks;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers with real logs, which reach each other by calls. */
-@Timeout(120)
-class RaftTest {
-    private static final UUID GROUP = new UUID(1, 1);
-    private static final long SNAPSHOT_EVERY = 50;
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    private Path dir;
-
-    /** What has passed beyond what the test takes. */
-    private final AtomicLong passedNanos = new AtomicLong();
-
-    private Set<Long> voters = Set.of(1L, 2L, 3L);
-    private final Map<Long, Raft> running = new ConcurrentHashMap<>();
-    /** Questions to one that is not there. */
-    private final AtomicLong unheard = new AtomicLong();
-    /** Those who hear the others and do not reach them. */
-    private final Set<Long> mute = ConcurrentHashMap.newKeySet();
-    /** Those whom nobody reaches. */
-    private final Set<Long> deaf = ConcurrentHashMap.newKeySet();
-
-    private void start(long store) throws IOException {
-        RaftPost.Peers peers = (peer, kind, request) -> {
-            Raft there = running.get(Raft.storeId(peer));
-            if (there == null) {
-                unheard.incrementAndGet();
-            }
-            if (there == null || mute.contains(store) || deaf.contains(Raft.storeId(peer))) {
-                throw new IOException(peer + " does not answer");
-            }
-            return there.answer(kind, request);
-        };
-        Raft.Pace pace = new Raft.Pace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
-        Standing group = new Standing(GROUP, voters, false, false);
-        running.put(store, Raft.start(dir.resolve("" + store), store, group, peers, pace));
-    }
-
-    private void stop(long store) throws IOException {
-        Objects.requireNonNull(running.remove(store)).close();
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        for (long store : running.keySet()) {
-            stop(store);
-        }
-    }
-
-    private Raft leader() {
-        return await().atMost(Duration.ofSeconds(30))
-                .until(() -> running.values().stream().filter(RaftTest::leads).findFirst(), found -> found.isPresent())
-                .orElseThrow();
-    }
-
-    private static boolean leads(Raft raft) {
-        try {
-            return raft.isLeader();
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    private LockAnswer ask(LockRequest request) throws Exception {
-        return leader().submit(request).toCompletableFuture().get(30, TimeUnit.SECONDS);
-    }
-
-    private long acquire(String lock, String owner) throws Exception {
-        LockRequest request = new LockRequest.Acquire(lock, owner, 300_000, false);
-        return assertInstanceOf(LockAnswer.Held.class, ask(request)).fence();
-    }
-
-    private void startAll() throws IOException {
-        for (long store : voters) {
-            start(store);
-        }
-    }
-
+/** Locks are given once, whoever leads, stops or is cut off. */
+class RaftTest extends RaftServers {
     @Test
     void shouldKnowWhoHasALockWhoeverLeadsAndWhateverStops() throws Exception {
         startAll();
@@ -173,17 +91,6 @@ class RaftTest {
         assertInstanceOf(LockAnswer.Held.class, ask(new LockRequest.Acquire("lock 2", "bob", 30_000, false)));
     }
 
-    private void lead(long store) {
-        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> {
-            if (!Objects.requireNonNull(running.get(store)).isAlive()) {
-                stop(store);
-                start(store); // as the leader has it done
-            }
-            leader().handOn(Set.of(store));
-            return leads(Objects.requireNonNull(running.get(store)));
-        });
-    }
-
     /** If that fails at once, Ratis has the leader take no request any more. */
     @Test
     void shouldTakeItForANoWhenOneThatHasEndedIsToLead() throws Exception {
@@ -191,7 +98,7 @@ class RaftTest {
         RaftRpcRequestProto toTwo = RaftRpcRequestProto.newBuilder()
                 .setReplyId(ByteString.copyFromUtf8("2"))
                 .build();
-        StartLeaderElectionReplyProto reply = Objects.requireNonNull(running.get(1L))
+        StartLeaderElectionReplyProto reply = server(1)
                 .server()
                 .getServerRpc()
                 .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
@@ -210,22 +117,13 @@ class RaftTest {
         long before = unheard.get();
         await().during(Duration.ofSeconds(1)).until(() -> unheard.get() - before < 20);
         start(3);
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> !Objects.requireNonNull(running.get(3L)).machine().isNew());
+        await().atMost(Duration.ofSeconds(30)).until(() -> !server(3).machine().isNew());
         stop(1); // of the two that are left both have to agree
 
         assertEquals(fence, acquire("a", "ada"));
         stop(2);
         start(1);
         assertEquals(fence, acquire("a", "ada"));
-    }
-
-    private static void askOften(Raft leader) throws Exception {
-        for (int i = 0; i < 4 * SNAPSHOT_EVERY; i++) {
-            leader.submit(new LockRequest.Release("b", "nobody"))
-                    .toCompletableFuture()
-                    .get(30, TimeUnit.SECONDS);
-        }
     }
 
     /** It has all up to where the log of the next leader begins, once the older part of that is gone. */
@@ -304,6 +202,21 @@ class RaftTest {
         assertInstanceOf(LockAnswer.Held.class, ask(request));
     }
 
+    @Test
+    void shouldNotStartWhenItsSnapshotIsDamaged() throws Exception {
+        voters = Set.of(1L);
+        startAll();
+        acquire("a", "ada");
+        LockMachine machine = server(1).machine();
+        stop(1);
+        Path snapshot = machine.getLatestSnapshot().getFiles().getFirst().getPath();
+        Files.writeString(snapshot, Files.readString(snapshot, ISO_8859_1).replace("ada", "adb"), ISO_8859_1);
+
+        Exception refusal = assertThrows(Exception.class, () -> start(1));
+
+        assertTrue(refusal.toString().contains("MD5"), refusal::toString);
+    }
+
     /** As long as there are requests, Ratis does not look how it is. */
     @Test
     void shouldGoOnWithoutANewVoterThatNeverCame() throws Exception {
@@ -341,9 +254,5 @@ class RaftTest {
         isOver.set(true);
         asking.join();
         return isDone;
-    }
-
-    private long storeOf(Raft raft) {
-        return Raft.storeId(raft.server().getId());
     }
 }

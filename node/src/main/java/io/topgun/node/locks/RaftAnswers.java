@@ -1,0 +1,151 @@
+package io.topgun.node.locks;
+
+import io.topgun.node.files.WholeFile;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
+
+/**
+ * What a server of Ratis answers to the others, put right where that is not as Raft has it.
+ *
+ * <p>Votes, entries and snapshots are taken one request at a time. While entries are on their way to its log Ratis would vote for one that
+ * lacks them, and acknowledge others from the same index on without writing those; and two snapshots would write the same file.
+ */
+final class RaftAnswers {
+    /** Each takes a thread, and a leader asks again and again while the disk here hangs. */
+    private static final int ANSWERING_MAX = 16;
+
+    private static final long NO_TERM = -1;
+
+    private final RaftServer server;
+    private final Semaphore answering = new Semaphore(ANSWERING_MAX);
+    private volatile long wokenTerm = NO_TERM;
+
+    RaftAnswers(RaftServer server) {
+        this.server = server;
+    }
+
+    byte[] to(RaftPost.Kind kind, byte[] request) throws IOException {
+        if (!answering.tryAcquire()) {
+            throw new IOException("Earlier questions still wait for the disk");
+        }
+        try {
+            return switch (kind) {
+                case VOTE -> vote(RequestVoteRequestProto.parseFrom(request)).toByteArray();
+                case APPEND ->
+                    append(AppendEntriesRequestProto.parseFrom(request)).toByteArray();
+                case SNAPSHOT ->
+                    install(InstallSnapshotRequestProto.parseFrom(request)).toByteArray();
+                case ELECTION ->
+                    server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request))
+                            .toByteArray();
+            };
+        } finally {
+            answering.release();
+        }
+    }
+
+    private synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        RaftRpcRequestProto head = request.getServerRequest();
+        RaftServer.Division division = division(head);
+        boolean isOfVoter = division.getRaftConf().getPeer(RaftPeerId.valueOf(head.getRequestorId())) != null;
+        if (isOfVoter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+            wake(division.getInfo(), head);
+        }
+        return server.requestVote(request);
+    }
+
+    /**
+     * One that is just getting its vote, or losing it, gives none before it has heard a leader, and there may be none without that vote
+     * (Ongaro's thesis, 4.1). So it is given a heartbeat that changes neither its term nor its log.
+     */
+    private void wake(DivisionInfo here, RaftRpcRequestProto ofCandidate) throws IOException {
+        long term = here.getCurrentTerm();
+        RaftPeerId known = here.getLeaderId(); // in its term it would hear no other
+        wokenTerm = term;
+        server.appendEntries(AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(ofCandidate.toBuilder()
+                        .setRequestorId(known == null ? ofCandidate.getRequestorId() : known.toByteString()))
+                .setLeaderTerm(term)
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                .build());
+    }
+
+    /** Whether the last that the server has heard of a leader in a term is what it was woken with. */
+    boolean isLeaderMadeUp(long term) {
+        return term == wokenTerm;
+    }
+
+    /** At the beginning of a log Ratis takes one entry more for agreed on than it has compared, which may be one that nobody else has. */
+    private synchronized AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+        AppendEntriesReplyProto reply = server.appendEntries(
+                request.hasPreviousLog()
+                        ? request
+                        : request.toBuilder()
+                                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                                .build());
+        if (reply.getResult() != AppendResult.NOT_LEADER) {
+            wokenTerm = NO_TERM;
+        }
+        return reply;
+    }
+
+    private synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        RaftServer.Division division = division(request.getServerRequest());
+        InstallSnapshotReplyProto reply = server.installSnapshot(withLastingVoters(request, division));
+        if (request.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            sync(division.getRaftStorage().getStorageDir().getStateMachineDir().toPath());
+        }
+        return reply;
+    }
+
+    /**
+     * A snapshot comes with the voters that its sender has now. Ratis takes them from a former leader, too; and where they are of an entry
+     * behind the snapshot it drops them with the next entries, for those from before this node was away.
+     */
+    private static InstallSnapshotRequestProto withLastingVoters(
+            InstallSnapshotRequestProto request, RaftServer.Division here) {
+        InstallSnapshotRequestProto.Builder mended = request.toBuilder();
+        long end = request.getSnapshotChunk().getTermIndex().getIndex();
+        if (request.getLeaderTerm() < here.getInfo().getCurrentTerm()) {
+            mended.clearLastRaftConfigurationLogEntryProto();
+        } else if (here.getRaftLog().getLastCommittedIndex() < end
+                && end < request.getLastRaftConfigurationLogEntryProto().getIndex()) {
+            mended.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(end);
+        }
+        return mended.build();
+    }
+
+    /** Ratis does not, though the snapshot takes the place of its log. */
+    private static void sync(Path snapshots) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
+            for (Path file : files) {
+                WholeFile.sync(file);
+            }
+        }
+        WholeFile.sync(snapshots);
+        WholeFile.sync(snapshots.resolve(".."));
+    }
+
+    private RaftServer.Division division(RaftRpcRequestProto head) throws IOException {
+        return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+    }
+}

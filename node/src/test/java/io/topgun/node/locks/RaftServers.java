@@ -1,0 +1,151 @@
+package io.topgun.node.locks;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real servers with real logs, which reach each other by calls. */
+@Timeout(120)
+abstract class RaftServers {
+    static final UUID GROUP = new UUID(1, 1);
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final long SNAPSHOT_EVERY = 50;
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path dir;
+
+    /** What has passed beyond what the test takes. */
+    final AtomicLong passedNanos = new AtomicLong();
+
+    Set<Long> voters = Set.of(1L, 2L, 3L);
+    final Map<Long, Raft> running = new ConcurrentHashMap<>();
+    /** Questions to one that is not there. */
+    final AtomicLong unheard = new AtomicLong();
+    /** Those who hear the others and do not reach them. */
+    final Set<Long> mute = ConcurrentHashMap.newKeySet();
+    /** Those whom nobody reaches. */
+    final Set<Long> deaf = ConcurrentHashMap.newKeySet();
+
+    volatile Way way = Raft::answer;
+
+    /** What becomes of a question to one who is reached. */
+    @FunctionalInterface
+    interface Way {
+        byte[] ask(Raft there, RaftPost.Kind kind, byte[] request) throws IOException;
+    }
+
+    Raft server(long store) {
+        return Objects.requireNonNull(running.get(store));
+    }
+
+    void start(long store) throws IOException {
+        RaftPost.Peers peers = (peer, kind, request) -> {
+            Raft there = running.get(Raft.storeId(peer));
+            if (there == null) {
+                unheard.incrementAndGet();
+            }
+            if (there == null || mute.contains(store) || deaf.contains(Raft.storeId(peer))) {
+                throw new IOException(peer + " does not answer");
+            }
+            return way.ask(there, kind, request);
+        };
+        Raft.Pace pace = new Raft.Pace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
+        Standing group = new Standing(GROUP, voters, false, false);
+        running.put(store, Raft.start(dir.resolve("" + store), store, group, peers, pace));
+    }
+
+    void stop(long store) throws IOException {
+        Objects.requireNonNull(running.remove(store)).close();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (long store : running.keySet()) {
+            stop(store);
+        }
+    }
+
+    Raft leader() {
+        return await().atMost(PATIENCE)
+                .until(
+                        () -> running.values().stream()
+                                .filter(RaftServers::leads)
+                                .findFirst(),
+                        found -> found.isPresent())
+                .orElseThrow();
+    }
+
+    static boolean leads(Raft raft) {
+        try {
+            return raft.isLeader();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    LockAnswer ask(LockRequest request) throws Exception {
+        return leader().submit(request).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    }
+
+    long acquire(String lock, String owner) throws Exception {
+        LockRequest request = new LockRequest.Acquire(lock, owner, 300_000, false);
+        return assertInstanceOf(LockAnswer.Held.class, ask(request)).fence();
+    }
+
+    void startAll() throws IOException {
+        for (long store : voters) {
+            start(store);
+        }
+    }
+
+    /** Meanwhile those begin again who are to, as a seat has it done. */
+    void reviveUntil(Callable<Boolean> condition) {
+        await().atMost(PATIENCE).dontCatchUncaughtExceptions().until(() -> {
+            for (long store : Set.copyOf(running.keySet())) {
+                if (server(store).isToBeginAgain()) {
+                    stop(store);
+                    start(store);
+                }
+            }
+            return condition.call();
+        });
+    }
+
+    void lead(long store) {
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+            if (!server(store).isAlive()) {
+                stop(store);
+                start(store); // as the leader has it done
+            }
+            leader().handOn(Set.of(store));
+            return leads(server(store));
+        });
+    }
+
+    static void askOften(Raft leader) throws Exception {
+        for (int i = 0; i < 4 * SNAPSHOT_EVERY; i++) {
+            leader.submit(new LockRequest.Release("b", "nobody"))
+                    .toCompletableFuture()
+                    .get(30, TimeUnit.SECONDS);
+        }
+    }
+
+    long storeOf(Raft raft) {
+        return Raft.storeId(raft.server().getId());
+    }
+}
