@@ -57,6 +57,8 @@ public enum Fault {
     ISOLATED_WIPE(3),
     /** One is halted and its machine with it, for longer than connections last and the others remember it. */
     SUSPENDED(3),
+    /** The same while all others are restarted, one after another: it wakes among nodes of which it knows none. */
+    OVERSLEPT(3),
     /** What one sends to another is lost, but not what comes back. */
     ONE_WAY(3),
     /** Of what one sends to the others, and they to it, three packets in ten are lost. */
@@ -112,7 +114,7 @@ public enum Fault {
             case SYNC_ERROR, DISK_HANGS, DISK_SLOW -> BadSyncs.missing();
             case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ISOLATED_WIPE, ONE_WAY, LOSSY, RESETS, NARROW, BEHIND ->
                 Network.missing();
-            case SUSPENDED -> Network.missing().or(Network::missingSettings);
+            case SUSPENDED, OVERSLEPT -> Network.missing().or(Network::missingSettings);
             default -> Optional.empty();
         };
     }

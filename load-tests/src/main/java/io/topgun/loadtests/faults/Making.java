@@ -165,7 +165,8 @@ final class Making {
                 network.heal();
                 operator.start(node, step);
             }
-            case SUSPENDED -> node.whileHalted(() -> network.without(node, grid.others(node), () -> hold(AWAY_MS)));
+            case SUSPENDED -> suspend(node, () -> hold(AWAY_MS));
+            case OVERSLEPT -> oversleep(node, step);
             case ONE_WAY -> {
                 network.cut(node, grid.others(node).get(0));
                 hold(step.holdMs());
@@ -203,6 +204,23 @@ final class Making {
             case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS, step); // some partitions are on these alone
         }
         grid.awaitWhole();
+    }
+
+    private void suspend(Victim node, Victim.Meanwhile meanwhile) throws IOException, InterruptedException {
+        node.whileHalted(() -> network.without(node, grid.others(node), meanwhile));
+    }
+
+    private void oversleep(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        suspend(node, () -> {
+            hold(2 * GIVEN_UP_FROM_MS);
+            for (Victim other : grid.staying()) {
+                if (other != node) {
+                    other.terminate();
+                    other.start(other.data(), step.snapshotEvery());
+                    other.awaitReady();
+                }
+            }
+        });
     }
 
     private void killStaggered(Victim node, Schedule.Step step) throws IOException, InterruptedException {

@@ -97,7 +97,8 @@ final class Network {
     }
 
     /** Cuts a node off meanwhile, and has TCP give its connections up within seconds, not a quarter of an hour. */
-    void without(Victim node, List<Victim> others, Victim.Meanwhile meanwhile) throws InterruptedException {
+    void without(Victim node, List<Victim> others, Victim.Meanwhile meanwhile)
+            throws IOException, InterruptedException {
         String retries = setRetries("3");
         split(List.of(node), others);
         meanwhile.run();

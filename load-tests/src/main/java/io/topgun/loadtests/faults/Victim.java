@@ -242,15 +242,15 @@ final class Victim implements AutoCloseable {
 
     /** What is done while a node is halted. */
     interface Meanwhile {
-        void run() throws InterruptedException;
+        void run() throws IOException, InterruptedException;
     }
 
     /** Halts it for a while, as a machine does that is suspended. */
-    void halt(Duration time) throws InterruptedException {
+    void halt(Duration time) throws IOException, InterruptedException {
         whileHalted(() -> Thread.sleep(time));
     }
 
-    void whileHalted(Meanwhile meanwhile) throws InterruptedException {
+    void whileHalted(Meanwhile meanwhile) throws IOException, InterruptedException {
         long halted = pid();
         signal("-STOP", halted);
         try {

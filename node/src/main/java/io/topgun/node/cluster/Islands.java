@@ -154,8 +154,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
             }
         } else if (yields(members(), sighting.members())) {
             if (seenMs >= CONFIRMED_MS) {
-                onGreater.accept(
-                        sighting.members().stream().map(NodeId::address).collect(Collectors.toSet()));
+                onGreater.accept(addresses(sighting.members()));
                 end("There is a greater cluster at {}: this node ends, to join it", sighting.who());
             }
         } else if (!sighting.isAnswer()) {
@@ -168,10 +167,20 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
         cluster.manager().tell(new Down(cluster.selfMember().address()));
     }
 
-    /** Whether the nodes of a cluster give way to another one: to the greater, among equals to that of the lowest node. */
+    /**
+     * Whether the nodes of a cluster give way to another one: to the greater, among equals to that of the lowest node. To none while both
+     * count the same address: one of them is mistaken, as a node that has slept while all others were restarted, and soon finds that out.
+     */
     static boolean yields(List<NodeId> own, List<NodeId> other) {
+        if (!Collections.disjoint(addresses(own), addresses(other))) {
+            return false;
+        }
         return own.size() != other.size()
                 ? own.size() < other.size()
                 : Collections.min(own).compareTo(Collections.min(other)) > 0;
+    }
+
+    private static Set<String> addresses(List<NodeId> nodes) {
+        return nodes.stream().map(NodeId::address).collect(Collectors.toSet());
     }
 }

@@ -104,6 +104,12 @@ class IslandsTest {
     }
 
     @Test
+    void shouldNotGiveWayWhenTheOtherCountsEarlierRunsOfItsOwnNodes() {
+        List<NodeId> restarted = List.of(new NodeId(node(1).address(), 11), new NodeId(node(2).address(), 12));
+        assertFalse(Islands.yields(restarted, List.of(node(1), node(2), node(3))));
+    }
+
+    @Test
     void shouldEndTheNodesOfTheSmallerClusterWhenItMeetsTheGreater() {
         ActorSystem<Object> first = start(2);
         ActorSystem<Object> second = start(3);
