@@ -122,7 +122,7 @@ final class Node {
         seeds = new Seeds(settings.dataDir().resolve("members"));
         KeptPort port = new KeptPort(settings.dataDir().resolve("cluster-port"));
         boolean isAnyPort = settings.cluster().port() == 0;
-        Config config = isAnyPort && !seeds.kept().isEmpty()
+        Config config = isAnyPort && seeds.knowsOthers()
                 ? settings.withClusterPort(port.ifFree(settings.cluster().host()))
                 : settings.config();
         system = ActorSystem.create(Behaviors.empty(), settings.cluster().name(), config);

@@ -4,7 +4,7 @@ import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.vitals.Vitals;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,9 +58,9 @@ public final class Membership {
      */
     public void join(ClusterSettings settings, Seeds seeds, Directory directory, boolean isEmpty) {
         boolean mayBeMissed = isEmpty && settings.port() != 0;
-        List<String> known = Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed).stream()
-                .map(Address::toString)
-                .toList();
+        Set<String> known = new HashSet<>(lastSeen(seeds).keySet()); // who are not asked where it has given way
+        Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed)
+                .forEach(asked -> known.add(asked.toString()));
         Vitals.of(system).start(Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands");
         Downing.start(system);
         LastVote.keep(system);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The nodes to ask for the way into the cluster. The members are kept in a file, with what each has, so that a node finds them again when
@@ -15,7 +16,10 @@ import java.util.TreeMap;
  */
 public final class Seeds {
     private final Path file;
-    private Map<String, Replicas> kept;
+    private Map<String, Replicas> kept = new TreeMap<>();
+    /** The members of a cluster that this node has given way to, and has not joined yet; in the file they are addresses alone. */
+    private Set<String> greater = new TreeSet<>();
+
     private boolean isFinal;
 
     /**
@@ -25,15 +29,14 @@ public final class Seeds {
      */
     public Seeds(Path file) {
         this.file = file;
-        this.kept = read(file);
-    }
-
-    private static Map<String, Replicas> read(Path file) {
-        Map<String, Replicas> members = new TreeMap<>();
         for (String line : TextFile.read(file)) {
             String[] parts = line.split(" ", 2);
             try {
-                members.put(parts[0], parts.length == 2 ? Replicas.parse(parts[1]) : Replicas.NONE);
+                if (parts.length == 2) {
+                    kept.put(parts[0], Replicas.parse(parts[1]));
+                } else {
+                    greater.add(line);
+                }
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         file + " is damaged (" + e.getMessage()
@@ -41,7 +44,11 @@ public final class Seeds {
                         e);
             }
         }
-        return members;
+    }
+
+    /** Whether this node has been in a cluster, or has met one. */
+    public synchronized boolean knowsOthers() {
+        return !kept.isEmpty() || !greater.isEmpty();
     }
 
     /** What each member had, this node too, as {@code host:port}, when the cluster was last seen whole. */
@@ -58,11 +65,11 @@ public final class Seeds {
      */
     public synchronized List<String> order(String self, List<String> told, int waits) {
         Set<String> others = new LinkedHashSet<>(told);
-        others.addAll(kept.keySet());
+        others.addAll(greater.isEmpty() ? kept.keySet() : greater);
         others.remove(self);
         List<String> order = new ArrayList<>();
         long before = others.stream().filter(other -> other.compareTo(self) < 0).count();
-        boolean isLate = !kept.isEmpty() && waits > before;
+        boolean isLate = knowsOthers() && waits > before;
         if (told.isEmpty() || told.getFirst().equals(self) || others.isEmpty() || isLate) {
             order.add(self);
         }
@@ -70,11 +77,12 @@ public final class Seeds {
         return order;
     }
 
-    /** Keeps the members of another cluster, which this node is to join at its next start, whatever it sees until it ends. */
+    /**
+     * Keeps the members of another cluster, which this node is to join at its next start, whatever it sees until it ends. Who had what
+     * stays known: should none of them answer then, partitions that are not here would begin empty.
+     */
     public synchronized void keepAtLast(Set<String> members) {
-        Map<String, Replicas> others = new TreeMap<>();
-        members.forEach(member -> others.put(member, Replicas.NONE));
-        write(others);
+        write(kept, new TreeSet<>(members));
         isFinal = true;
     }
 
@@ -85,15 +93,17 @@ public final class Seeds {
     public synchronized void keep(Map<String, Replicas> members) {
         Map<String, Replicas> now = new TreeMap<>(members.size() <= 1 ? kept : members);
         members.forEach(now::replace);
-        if (!isFinal && !now.equals(kept)) {
-            write(now);
+        Set<String> toJoin = members.size() <= 1 ? greater : Set.of();
+        if (!isFinal && !(now.equals(kept) && toJoin.equals(greater))) {
+            write(now, toJoin);
         }
     }
 
-    private void write(Map<String, Replicas> members) {
-        List<String> lines = new ArrayList<>();
+    private void write(Map<String, Replicas> members, Set<String> toJoin) {
+        List<String> lines = new ArrayList<>(toJoin);
         members.forEach((member, replicas) -> lines.add(member + " " + replicas.letters()));
         TextFile.replace(file, lines);
         kept = members;
+        greater = toJoin;
     }
 }

@@ -118,4 +118,16 @@ class SeedsTest {
         seeds.keep(members(SELF, "127.0.0.9:7101"));
         assertEquals(List.of(SELF, SECOND, THIRD), seeds().order(SELF, List.of(), 0));
     }
+
+    @Test
+    void shouldStillKnowWhatEachHadWhenItIsToJoinOthers() {
+        seeds().keep(members(SELF, SECOND));
+        seeds().keepAtLast(Set.of(THIRD));
+        seeds().keep(members(SELF));
+        assertEquals(members(SELF, SECOND), seeds().kept());
+        assertEquals(List.of(SELF, THIRD), seeds().order(SELF, List.of(), 0));
+
+        seeds().keep(members(SELF, SECOND));
+        assertEquals(List.of(SELF, SECOND), seeds().order(SELF, List.of(), 0));
+    }
 }
