@@ -13,6 +13,9 @@ public final class KnownNodes {
     /** The store that was seen at each; empty for those from before this node started. */
     private final Map<String, OptionalLong> stores = new HashMap<>();
 
+    /** Those who have left with a fault: one that is given a new disk knows nobody, and has to be called. */
+    private final Set<String> failed = new HashSet<>();
+
     private List<NodeInfo> before = List.of();
 
     /** With some that it was told of, or knew when it last ran. */
@@ -22,9 +25,17 @@ public final class KnownNodes {
 
     /** Takes note of who is there. */
     public void see(ClusterView view) {
-        before.stream()
-                .filter(NodeInfo::isLeaving)
-                .forEach(node -> stores.remove(node.id().address()));
+        for (NodeInfo node : before) {
+            String address = node.id().address();
+            if (node.isLeaving()) {
+                stores.remove(address);
+            }
+            if (node.fault().isEmpty() || !node.isLeaving()) {
+                failed.remove(address);
+            } else {
+                failed.add(address);
+            }
+        }
         before = view.nodes();
         view.nodes().forEach(node -> stores.values().removeIf(OptionalLong.of(node.storeId())::equals));
         view.nodes().forEach(node -> stores.put(node.id().address(), OptionalLong.of(node.storeId())));
@@ -42,6 +53,7 @@ public final class KnownNodes {
     /** Those at which no member answers. */
     Set<String> missing(ClusterView view) {
         Set<String> missing = new HashSet<>(stores.keySet());
+        missing.addAll(failed);
         view.nodes().stream()
                 .filter(NodeInfo::isReachable)
                 .forEach(node -> missing.remove(node.id().address()));

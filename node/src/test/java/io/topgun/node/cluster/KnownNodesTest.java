@@ -39,4 +39,13 @@ class KnownNodesTest {
         assertEquals(Set.of(), missingOf(SELF, node("c", 2)));
         assertEquals(0, known.lost());
     }
+
+    @Test
+    void shouldMissANodeWhenItHasLeftAsItsDiskFailed() {
+        missingOf(SELF, node("b", 2).leaving().fault("I/O error"));
+        assertEquals(Set.of("b"), missingOf(SELF));
+        assertEquals(0, known.lost(), "it does not go on elsewhere");
+        missingOf(SELF, node("b", 3).leaving());
+        assertEquals(Set.of(), missingOf(SELF));
+    }
 }
