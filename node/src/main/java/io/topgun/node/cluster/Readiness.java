@@ -183,8 +183,11 @@ public final class Readiness {
     }
 
     private static Stream<NodeInfo> staying(ClusterView view) {
-        return view.nodes().stream()
-                .filter(node -> !node.id().equals(view.self()) && node.isReachable() && !node.isLeaving());
+        return notLeaving(view).filter(NodeInfo::isReachable);
+    }
+
+    private static Stream<NodeInfo> notLeaving(ClusterView view) {
+        return view.nodes().stream().filter(node -> !node.id().equals(view.self()) && !node.isLeaving());
     }
 
     private static boolean othersStay(ClusterView before, ClusterView now) {
@@ -216,9 +219,9 @@ public final class Readiness {
         }
     }
 
-    /** The partitions here that are live on too few of the nodes that stay. */
+    /** The partitions here that are live on too few of the nodes that stay. A silence may pass, and does not make fewer enough. */
     private List<Integer> neededFor(ClusterView view) {
-        long wanted = Math.min(Math.min(REMAINING, replicas), staying(view).count());
+        long wanted = Math.min(Math.min(REMAINING, replicas), notLeaving(view).count());
         Replicas own = view.own().replicas();
         return IntStream.range(0, Partitions.COUNT)
                 .filter(partition -> own.of(partition).isRunning() && lasting(partition, view) < wanted)

@@ -178,6 +178,16 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldStayUntilTheOtherIsGivenUpWhenThatGoesSilentWhileItCopies() throws Exception {
+        NodeInfo own = node(1, true, all(ReplicaState.LIVE));
+        nodes.set(own, node(2, false, all(ReplicaState.NEW)).reachable(false));
+        CompletableFuture<Void> leave = leave();
+        assertThrows(TimeoutException.class, () -> leave.get(2, TimeUnit.SECONDS));
+        nodes.set(own);
+        leave.get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
     void shouldWaitForNoSecondReplicaWhenPartitionsHaveOne() throws Exception {
         Replicas live = all(ReplicaState.LIVE);
         nodes.set(node(1, true, live), node(2, false, live), node(3, false, Replicas.NONE));
@@ -193,7 +203,7 @@ class ReadinessTest {
         Replicas live = all(ReplicaState.LIVE);
         nodes.set(node(1, true, live), node(2, isOtherLeaving, live).reachable(false));
         Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
-        readiness.whenDispensable(LONG_MS).toCompletableFuture().join();
+        readiness.whenDispensable(100).toCompletableFuture().join();
 
         CompletableFuture<OptionalInt> left = readiness.notHandedOver().toCompletableFuture();
         nodes.set(node(1, true, all(ReplicaState.HANDED_OVER).with(7, ReplicaState.STORED)));
