@@ -20,7 +20,10 @@ import java.util.TreeMap;
  * what they have: other disks may have an older copy, from before it was moved.
  */
 final class Holders {
-    private Map<String, Replicas> last;
+    /** Never changed once it is here. */
+    private volatile Map<String, Replicas> last;
+    /** Whether that is of this run: what a disk remembers may be older than what other nodes do. */
+    private volatile boolean isSeen;
 
     /** @param last what each node had, by address; nothing if that is not known */
     Holders(Map<String, Replicas> last) {
@@ -39,6 +42,7 @@ final class Holders {
             now.replaceAll((address, had) -> Replicas.NONE);
             view.nodes().forEach(node -> now.put(node.id().address(), node.replicas()));
             last = now;
+            isSeen = true;
         }
     }
 
@@ -48,6 +52,11 @@ final class Holders {
         return had == null
                 ? node.replicas().of(partition) == ReplicaState.STORED
                 : had.of(partition) == ReplicaState.LIVE;
+    }
+
+    /** Whether it is sure that what a node has of a partition does not count. Safe to be asked from any thread. */
+    boolean isOutdated(NodeInfo node, int partition) {
+        return isSeen && !had(node, partition);
     }
 
     /** Whom partitions wait for, which they do for so long at most. */

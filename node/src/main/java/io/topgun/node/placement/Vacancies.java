@@ -205,10 +205,11 @@ public final class Vacancies {
         return hasSource(partition, now) ? isAsked || lacking.get(partition) : beginning.get(partition);
     }
 
-    private static boolean hasSource(int partition, ClusterView view) {
+    private boolean hasSource(int partition, ClusterView view) {
         return view.nodes().stream().anyMatch(node -> switch (node.replicas().of(partition)) {
             case LIVE -> true;
-            case STORED, RETURNING -> !node.isLeaving();
+            case RETURNING -> !node.isLeaving();
+            case STORED -> !node.isLeaving() && !holders.isOutdated(node, partition);
             case ABSENT, HANDED_OVER, NEW -> false;
         });
     }

@@ -54,7 +54,7 @@ class LostNodesTest extends SeenNodes {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"ABSENT", "HANDED_OVER"})
+    @EnumSource(names = {"ABSENT", "HANDED_OVER", "STORED"})
     void shouldWantNoMoreWhatWasAskedForWhenTheOnlyOneToReadFromGoes(ReplicaState elsewhere) {
         live(1, 0);
         node(2, 1, false, elsewhere, -1);
