@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * One run of an import, on one thread: rows into the window, frames out of it, acknowledgements back.
- * Only what is persisted leaves the window, so a connection that breaks costs sending again.
+ * Only what is as durable as it can be leaves the window, so a connection that breaks costs sending again.
  */
 final class Importer {
     private static final int FRAME_OPS = 2_000;
@@ -44,8 +44,8 @@ final class Importer {
     private final Path stateFile;
     private final Uplink uplink;
     private final Progress progress;
-    /** What a node that does not sync cannot promise is not waited for. */
-    private final Level level;
+    /** The highest that there is now: in a cluster a row that is only persisted may be so on another node, whose loss is not seen here. */
+    private Level level;
 
     private final Window window = new Window(WINDOW_OPS, WINDOW_BYTES);
     private final SeenKeys seen = new SeenKeys(SEEN_KEYS_MAX);
@@ -76,7 +76,7 @@ final class Importer {
         this.uplink = uplink;
         this.progress = progress;
         Message.Welcome welcome = uplink.greet();
-        this.level = welcome.highestLevel().compareTo(Level.PERSISTED) < 0 ? welcome.highestLevel() : Level.PERSISTED;
+        this.level = welcome.highestLevel();
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
         this.state = ResumeState.load(stateFile)
@@ -157,7 +157,7 @@ final class Importer {
         if (!uplink.isUp()) {
             Optional<Message.Welcome> again = uplink.tryAgain();
             if (again.isPresent()) {
-                goOnAt(again.get().nodeId());
+                goOnAt(again.get());
             }
         }
         int countMax = Math.min(FRAME_OPS, rows.limits().opsPerFrameMax());
@@ -167,11 +167,12 @@ final class Importer {
         }
     }
 
-    private void goOnAt(String nodeId) throws IOException {
-        if (!nodeId.equals(state.nodeId())) {
+    private void goOnAt(Message.Welcome welcome) throws IOException {
+        if (!welcome.nodeId().equals(state.nodeId())) {
             throw new IOException(
                     "Another node answers than before, or one that lost its data; it may lack what was imported");
         }
+        level = welcome.highestLevel();
         window.unsendAll();
     }
 
@@ -195,6 +196,7 @@ final class Importer {
                 overload.reset();
             } else {
                 window.unsend(run);
+                why = ": rows are " + ack.level() + " and not yet " + level;
                 overload.start();
             }
         }

@@ -241,7 +241,7 @@ class ImportIT {
         Path config = Files.writeString(directory.resolve("fast.conf"), "topgun.persistence.rocksdb.sync = off");
         node = startFast(port, "fast", config);
         awaitReady();
-        Process other = startFast(0, "other", config, "--join", output(node).replaceAll("(?s).*--join (\\S+).*", "$1"));
+        Process other = startFast(0, "other", config, "--join", seed());
         awaitReady(other);
         Path file = Files.writeString(directory.resolve("fast.json"), "[\"x\"]");
         Process run = startImport(file, "fast", ".");
@@ -249,6 +249,32 @@ class ImportIT {
         assertEquals(0, run.exitValue(), () -> output(run));
         other.destroyForcibly().waitFor();
         restartNode();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldHaveEachRowOnTwoDisksWhenThereAreTwoNodes() throws Exception {
+        node.destroyForcibly().waitFor();
+        node = start("start", "--port", Integer.toString(port), "--data", "first");
+        awaitReady();
+        Process other = start("start", "--port", "0", "--data", "second", "--join", seed());
+        awaitReady(other);
+        Process run = startImport(Files.writeString(directory.resolve("twice.json"), "[1, 2, 3]"), "twice", ".");
+        assertEquals(0, run.waitFor(), () -> output(run));
+        List<String> acknowledged = NodeProcess.get(port, "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("topgun_operations_acknowledged_total"))
+                .toList();
+        other.destroyForcibly().waitFor();
+        restartNode();
+        assertTrue(
+                acknowledged.stream().anyMatch(line -> line.contains("replicated") && line.endsWith(" 3.0")),
+                acknowledged::toString);
+    }
+
+    private String seed() {
+        return output(node).replaceAll("(?s).*--join (\\S+).*", "$1");
     }
 
     private Process startFast(int port, String data, Path config, String... more) throws IOException {
