@@ -43,6 +43,9 @@ final class Link implements Connection.Owner {
     /** Whether one of the addresses has given no answer since all were tried last. */
     private boolean wasUnreached;
 
+    /** Whether it has come to the end of the addresses since it was live. */
+    private boolean hasTriedAll;
+
     private int attempt;
     private boolean closed;
 
@@ -75,7 +78,7 @@ final class Link implements Connection.Owner {
 
     /** Whether it is live, or on its way to a node that may be there, as at the beginning. */
     boolean isPromising() {
-        return live || (attempt == 0 && !closed);
+        return !hasTriedAll && !closed;
     }
 
     /** The addresses of nodes, beginning with the one that it is connected to, or tries. */
@@ -117,6 +120,7 @@ final class Link implements Connection.Owner {
     public void onLive(Message.Welcome welcome, long roundTripMs) {
         live = true;
         wasLive = true;
+        hasTriedAll = false;
         liveSinceMs = elapsedMs.getAsLong();
         refusedSinceMs = OptionalLong.empty();
         LOG.log(Level.INFO, "Connected to {0} at {1}", welcome.nodeId(), addresses.current());
@@ -156,6 +160,7 @@ final class Link implements Connection.Owner {
         }
         boolean hasNext = (connection.wasSentAway() && addresses.stay()) || addresses.next();
         wasUnreached &= hasNext;
+        hasTriedAll |= !hasNext;
         long waitMs = hasNext ? random.nextInt(HOP_JITTER_MS) : BackOff.retryMs(attempt++, random.nextDouble());
         turns.later(waitMs, this::open); // first, whatever becomes of the rest
         owner.onLost(why);

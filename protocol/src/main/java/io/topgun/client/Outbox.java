@@ -176,18 +176,16 @@ final class Outbox {
     }
 
     /**
-     * The connection is gone: what was in flight is to be sent again, first and in its order, and last what was accepted, as the next node
-     * may lack it.
+     * The connection is gone: what was in flight or put off is to be sent again, first and in its order, and last what was
+     * accepted, as the next node may lack it.
      */
     void unsendAll() {
         unsent.clear();
         behind.clear();
         List<PendingOp> accepted = new ArrayList<>();
         for (PendingOp op : ops.values()) {
-            if (op.isSent() || op.state == State.UNSENT) {
-                (op.state == State.ACCEPTED ? accepted : unsent).add(op);
-                become(op, State.UNSENT);
-            }
+            (op.state == State.ACCEPTED ? accepted : unsent).add(op);
+            become(op, State.UNSENT);
         }
         unsent.addAll(accepted);
     }

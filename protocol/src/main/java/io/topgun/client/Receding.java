@@ -22,11 +22,26 @@ final class Receding {
     private final LongSupplier elapsedMs;
     private final List<Shown> all = new ArrayList<>();
 
-    /** {@code isOnItsWay}: the server has it, and sends it once it is reached. */
-    private record Shown(Replica replica, String key, Cell cell, long untilMs, boolean isOnItsWay)
-            implements Replica.Delta {
+    private static final class Shown implements Replica.Delta {
+        final Replica replica;
+        final String key;
+        final Cell cell;
+        long untilMs;
+
+        Shown(Replica replica, String key, Cell cell, long untilMs) {
+            this.replica = replica;
+            this.key = key;
+            this.cell = cell;
+            this.untilMs = untilMs;
+        }
+
+        @Override
+        public Cell cell() {
+            return cell;
+        }
+
         boolean isOver(long nowMs) {
-            return untilMs <= nowMs && !(isOnItsWay && replica.isBehind());
+            return untilMs <= nowMs;
         }
     }
 
@@ -41,26 +56,22 @@ final class Receding {
             boolean stays = after.map(cell -> Replica.contains(cell, before)).orElse(replica.isSelection());
             // What is so old the server may have removed and forgotten, but for what was counted.
             if (!stays && (before.newestMs() > frontierMs || before instanceof CounterCell)) {
-                show(replica, key, before, false);
+                keep(replica, key, before);
             }
         };
     }
 
-    /** Keeps in view what the server has taken and will send to this replica. */
-    void keep(Replica replica, String key, Cell cell) {
-        show(replica, key, cell, true);
-    }
-
     /** Has in view what the cluster has, though the server that is read from may not have it yet. */
     void showAhead(Replica replica, String key, Cell cell) {
-        if (!replica.known(key).map(own -> Replica.contains(own, cell)).orElse(false)) {
+        if (!replica.cell(key).map(own -> Replica.contains(own, cell)).orElse(false)) {
             replica.observe(cell);
-            show(replica, key, cell, true);
+            keep(replica, key, cell);
         }
     }
 
-    private void show(Replica replica, String key, Cell cell, boolean isOnItsWay) {
-        Shown shown = new Shown(replica, key, cell, elapsedMs.getAsLong() + SHOWN_FOR_MS, isOnItsWay);
+    /** Keeps in view what a server has, and is expected to send to this replica. */
+    void keep(Replica replica, String key, Cell cell) {
+        Shown shown = new Shown(replica, key, cell, elapsedMs.getAsLong() + SHOWN_FOR_MS);
         replica.lay(key, shown);
         all.add(shown);
     }
@@ -68,6 +79,8 @@ final class Receding {
     /** Takes from view what has been there for long enough. Each key once: it costs as much as lies over it. */
     void drop() {
         long nowMs = elapsedMs.getAsLong();
+        // No server could have sent it, and the next one has all the time again.
+        all.stream().filter(shown -> shown.replica.isBehind()).forEach(shown -> shown.untilMs = nowMs + SHOWN_FOR_MS);
         Map<Replica, Set<String>> keys = new LinkedHashMap<>();
         all.stream().filter(shown -> shown.isOver(nowMs)).forEach(over -> {
             over.replica.lift(over.key, over);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.ErrorCode;
@@ -108,5 +109,16 @@ class LinkTest {
         assertWaiting(write);
         link.onRefused(refusal);
         assertRefused(write);
+    }
+
+    /** A client that is closed waits for its writes only so long. */
+    @Test
+    void shouldBePromisingWhenANodeIsLostRightBehindAnOutageAndAnotherIsLeft() {
+        link.onLost("down");
+        link.onLost("down");
+        assertFalse(link.isPromising());
+        goLive();
+        link.onLost("down");
+        assertTrue(link.isPromising());
     }
 }

@@ -9,6 +9,8 @@ import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.Limits;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,7 @@ class RecedingTest {
     @Test
     void shouldShowForAWhileWhatTheNewStoreDoesNotHaveYet() {
         lose(0);
+        replica.complete();
         elapsedMs = 9_999;
         receding.drop();
         assertEquals(Optional.of(SHOWN), replica.cell(KEY));
@@ -54,5 +57,33 @@ class RecedingTest {
         Cell counter = CounterCell.share(Stamp.of(100, 0, "w"), 1, 0);
         lose(counter, 100);
         assertEquals(Optional.of(counter), replica.cell(KEY));
+    }
+
+    @Test
+    void shouldShowItOnWhenTheNewStoreIsLostToo() {
+        lose(0);
+        replica.interrupt();
+        elapsedMs = 60_000;
+        receding.drop();
+        replica.complete();
+        elapsedMs += 9_999;
+        receding.drop();
+        assertEquals(Optional.of(SHOWN), replica.cell(KEY));
+    }
+
+    @Test
+    void shouldShowInASelectionWhatWasFetchedWhenOnlyTheWholeMapHasItYet() {
+        EntryCodec<Object> codec =
+                new EntryCodec<>(ClientSettings.of("http://a").mapper(), Object.class);
+        Map<String, String> entry = Map.of("list", "todo");
+        Cell cell = codec.set(entry, stamp -> Life.FOREVER, Optional.empty(), Limits.defaults())
+                .apply(Stamp.of(100, 0, "w"));
+        slice.put(KEY, cell);
+        String name = codec.select("m", entry, Limits.defaults()).name();
+        Replica selection = replica.map().open(name, new ClientClock(() -> 200, "me"), TestTurns.create());
+
+        receding.showAhead(selection, KEY, cell);
+
+        assertEquals(Optional.of(cell), selection.visible(KEY));
     }
 }

@@ -158,6 +158,17 @@ class SenderTest {
     }
 
     @Test
+    void shouldSendAtOnceToTheNextNodeWhatOneHasPutOff() {
+        goLive(Level.PERSISTED);
+        write("a", 1);
+        List<Op> ops = nextOps();
+        reject(ErrorCode.NOT_PERSISTED, ops);
+        sender.goOffline();
+        goLive(Level.PERSISTED);
+        assertEquals(ops, nextOps());
+    }
+
+    @Test
     void shouldStampAgainInOrderWhatAWrongClockMade() {
         wallMs = SERVER_MS + DAY_MS;
         write("a", 1);
