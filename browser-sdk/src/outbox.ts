@@ -140,13 +140,13 @@ export class OutboxState {
   }
 
   /**
-   * The connection is gone: what was in flight is to be sent again, first and in its order, and last what was accepted, as the next node
-   * may lack it.
+   * The connection is gone: what was in flight or put off is to be sent again, first and in its order, and last what was
+   * accepted, as the next node may lack it.
    */
   unsendAll(): void {
     const all = [...this.#ops.values()];
     const accepted = all.filter((op) => op.state === 'accepted');
-    const unsent = all.filter((op) => op.state === 'in-flight' || op.state === 'unsent');
+    const unsent = all.filter((op) => op.state !== 'saving' && op.state !== 'accepted');
     this.#unsent = new Set([...unsent, ...accepted]);
     for (const op of this.#unsent) op.state = 'unsent';
     this.#inFlightBytes = 0;

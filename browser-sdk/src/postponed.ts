@@ -45,7 +45,10 @@ export class Postponed {
   /** Called when answers have come. */
   release(): void {
     if (this.#held.size === 0) return;
-    const coming = sharesOf(this.#outbox.all(), (op) => op.mayBeTaken && op.state !== 'accepted');
+    const coming = sharesOf(
+      this.#outbox.all(),
+      (op) => op.mayBeTaken && op.state !== 'accepted' && !this.#held.has(op),
+    );
     const free = [...this.#held].filter(
       (op) => op.state !== 'postponed' || !coming.has(nameOf(op.stamp)),
     );

@@ -115,6 +115,17 @@ describe('what a client was shown and the next replica does not have yet', () =>
     expect([replica.get(KEY), told]).toEqual([{ a: 2 }, []]);
   });
 
+  it('stays when that is lost too, until another one has had its time', async () => {
+    await move('map', value(2, NEW), value(1, OLD));
+    subscriptions.goOffline();
+    await vi.advanceTimersByTimeAsync(60_000);
+    subscriptions.goLive();
+    await vi.advanceTimersByTimeAsync(9_999);
+    expect(replica.get(KEY)).toBe(2);
+    await vi.advanceTimersByTimeAsync(1);
+    expect(replica.get(KEY)).toBe(1);
+  });
+
   it('gives way at once to what is newer there', async () => {
     await move('map', value(2, NEW), value(3, NEW + 1));
     expect(replica.get(KEY)).toBe(3);

@@ -21,6 +21,7 @@ export class Receding {
   readonly #writer: string;
   /** The oldest first. */
   readonly #shown: Shown[] = [];
+  /** Set for as long as something is shown, also in a pause. */
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(writer: string) {
@@ -35,7 +36,7 @@ export class Receding {
     by: Cell | undefined,
     frontierMs: number,
   ): void {
-    if (cell === undefined || (by !== undefined && join(by, cell) === by)) return;
+    if (!cell || (by && join(by, cell) === by)) return;
     if (cell.kind === 'counter') {
       // To add to less of a share than others have would count nothing there.
       for (const { stamp } of cell.shares) {
@@ -49,8 +50,13 @@ export class Receding {
     this.#timer ??= setTimeout(() => this.#drop(), SHOWN_FOR_MS);
   }
 
-  close(): void {
+  /** Nothing goes while no server could send it. */
+  pause(): void {
     clearTimeout(this.#timer);
+  }
+
+  resume(): void {
+    this.#timer &&= setTimeout(() => this.#drop(), SHOWN_FOR_MS);
   }
 
   #drop(): void {
@@ -59,8 +65,7 @@ export class Receding {
     const gone = this.#shown.splice(0, left < 0 ? this.#shown.length : left);
     for (const { replica, key, delta } of gone) replica.removePending(key, delta, false);
     const [next] = this.#shown;
-    this.#timer =
-      next === undefined ? undefined : setTimeout(() => this.#drop(), next.untilMs - nowMs);
+    this.#timer = next && setTimeout(() => this.#drop(), next.untilMs - nowMs);
   }
 }
 
@@ -70,8 +75,8 @@ export function mayBeForgotten(cell: Cell, frontierMs: number): boolean {
     case 'value':
       return cell.ms <= frontierMs;
     case 'fields':
-      return [...(cell.stamps ?? []), ...(cell.base === null ? [] : [cell.base.stamp])].every(
-        ({ ms }) => ms <= frontierMs,
+      return [...(cell.stamps ?? []), cell.base?.stamp].every(
+        (stamp) => !stamp || stamp.ms <= frontierMs,
       );
     case 'or':
       return cell.tags.every(({ stamp, removedMs }) => Math.max(stamp.ms, removedMs) <= frontierMs);

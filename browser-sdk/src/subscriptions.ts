@@ -89,6 +89,7 @@ export class Subscriptions {
 
   goLive(): void {
     this.#isLive = true;
+    this.#receding.resume();
     this.#stores.clear();
     this.#frontiers.clear();
     const messages = Array.from(this.#subscriptions.values(), subscribe);
@@ -97,6 +98,7 @@ export class Subscriptions {
 
   goOffline(): void {
     this.#isLive = false;
+    this.#receding.pause();
     this.#questions.length = 0;
     for (const subscription of this.#subscriptions.values()) {
       const { replica, repairs } = subscription;
@@ -109,7 +111,7 @@ export class Subscriptions {
   }
 
   close(): void {
-    this.#receding.close();
+    this.#receding.pause();
   }
 
   handle(message: Message | Unknown): void {
