@@ -68,6 +68,7 @@ final class Database implements AutoCloseable {
 
     /** Opens or creates it, unless it lacks something of what was synced up to a sequence number. */
     static Database open(StoreSettings settings, Path dir, long syncedTo) throws RocksDBException {
+        refuseRemains(dir);
         refuseUnknownFamilies(dir);
         if (syncedTo > 0 && latestSequenceNumber(settings, dir) < syncedTo)
             throw new RocksStoreException(
@@ -91,6 +92,14 @@ final class Database implements AutoCloseable {
 
     private static boolean exists(Path dir) {
         return Files.exists(dir.resolve("CURRENT"));
+    }
+
+    /** RocksDB would begin an empty one there, and delete the tables as nobody's. */
+    private static void refuseRemains(Path dir) {
+        String[] remains = dir.toFile().list((parent, name) -> name.endsWith(".sst") || name.endsWith(".log"));
+        if (!exists(dir) && remains != null && remains.length > 0)
+            throw new RocksStoreException(
+                    Reason.CORRUPT, dir + " has data and no file CURRENT, as a copy that was broken off");
     }
 
     private static void refuseUnknownFamilies(Path dir) throws RocksDBException {

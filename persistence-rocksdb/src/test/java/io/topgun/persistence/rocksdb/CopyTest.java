@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,6 +81,24 @@ class CopyTest {
                 LongStream.rangeClosed(1, texts.size()).mapToObj(CopyTest::text).toList(), texts);
         assertThrows(RuntimeException.class, () -> TestStore.await(store.append(id, texts.size(), "taken")));
         TestStore.await(store.append(id, texts.size() + 1, "next"));
+    }
+
+    @Test
+    void shouldLeaveACopyAsItIsWhenItWasBrokenOff() throws IOException {
+        Path copy = dir.resolve("copy");
+        try (TestStore store = new TestStore(dir.resolve("store"))) {
+            TestStore.await(store.append("p", 1, "a"));
+            store.store().copyTo(copy);
+        }
+        Path current = copy.resolve("db/CURRENT");
+        Path notCopied = Files.move(current, dir.resolve("CURRENT"));
+        for (int start = 0; start < 2; start++)
+            assertThrows(RocksStoreException.class, () -> new TestStore(copy).close());
+
+        Files.move(notCopied, current);
+        try (TestStore store = new TestStore(copy)) {
+            assertEquals(List.of("a"), store.texts("p"));
+        }
     }
 
     @Test
