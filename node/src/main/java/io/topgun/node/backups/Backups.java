@@ -1,5 +1,6 @@
 package io.topgun.node.backups;
 
+import io.topgun.node.files.WholeFile;
 import io.topgun.persistence.rocksdb.RocksStoreException;
 import java.io.File;
 import java.io.IOException;
@@ -104,7 +105,10 @@ public final class Backups {
 
     private Backup copy() throws IOException {
         copyStore.accept(unfinished.resolve("store"));
+        WholeFile.sync(unfinished.resolve("store"));
+        WholeFile.sync(unfinished);
         Path backup = Files.move(unfinished, dir.resolve(NAME.format(clock.instant())));
+        WholeFile.sync(dir); // or it would be unfinished again behind a power failure, and removed
         return new Backup.Made(backup, bytes(backup.toFile()));
     }
 
