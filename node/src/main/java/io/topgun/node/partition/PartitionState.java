@@ -342,9 +342,9 @@ final class PartitionState {
                 List.copyOf(dropped));
     }
 
-    /** The snapshot taken at this number is stored. */
+    /** The snapshot taken at this number is stored; that of a journal which has lost events is ahead of those counted here. */
     void saved(long upToSeq) {
-        savedSeq = Math.max(savedSeq, upToSeq);
+        savedSeq = Math.max(savedSeq, Math.min(seq, upToSeq));
         dropped.removeIf(key -> key.seq() <= upToSeq);
     }
 

@@ -65,6 +65,14 @@ class PartitionStateTest {
     }
 
     @Test
+    void shouldSaveWhatComesNextWhenTheJournalCountsEventsThatItHasLost() {
+        state.apply(merged("m", "a", value(5, 1)));
+        state.saved(3);
+        state.apply(merged("m", "b", value(6, 1)));
+        assertEquals(1, state.unsaved().rows().size());
+    }
+
+    @Test
     void shouldJoinOperationsOfOneKeyIntoOneDelta() {
         state.apply(merged("m", "k", FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[] {"a"}, ONE)));
         FieldsCell first = update(2, "b", ONE);
