@@ -1,6 +1,7 @@
 package io.topgun.node.locks;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -126,10 +127,27 @@ final class Raft implements AutoCloseable {
             server.start();
             RaftLog log = raft.division().getRaftLog();
             log.purge(log.getSnapshotIndex()).join(); // see hasForeign()
-            return raft;
+            TermIndex last = log.getLastEntryTermIndex();
+            if (last == null || last.getIndex() >= log.getSnapshotIndex()) {
+                return raft;
+            }
+            raft.endWithoutLog();
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;
+        }
+        return start(dir, storeId, group, peers, pace);
+    }
+
+    /** Killed just as it got a snapshot, it has a log that ends before that. Ratis would go on in the same file, and never read it again. */
+    private void endWithoutLog() throws IOException {
+        Path current =
+                division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
+        close();
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(current, "log_*")) {
+            for (Path segment : segments) {
+                Files.delete(segment);
+            }
         }
     }
 

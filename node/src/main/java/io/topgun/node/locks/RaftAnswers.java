@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -19,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
@@ -38,6 +40,10 @@ final class RaftAnswers {
     private final RaftServer server;
     private final Semaphore answering = new Semaphore(ANSWERING_MAX);
     private volatile long wokenTerm = NO_TERM;
+    private Chunk expected = new Chunk("", 0);
+
+    /** A part of a snapshot, as one attempt to send it numbers them. */
+    private record Chunk(String attempt, int index) {}
 
     RaftAnswers(RaftServer server) {
         this.server = server;
@@ -110,8 +116,18 @@ final class RaftAnswers {
 
     private synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division division = division(request.getServerRequest());
+        SnapshotChunkProto sent = request.getSnapshotChunk();
+        Chunk chunk = new Chunk(sent.getRequestId(), sent.getRequestIndex());
+        if (chunk.index() > 0 && !chunk.equals(expected)) {
+            // Ratis refuses it too, but takes itself for busy with it from then on, and does not stand.
+            throw new IOException("Out of order: " + chunk);
+        }
         InstallSnapshotReplyProto reply = server.installSnapshot(withLastingVoters(request, division));
-        if (request.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+        if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
+            return reply;
+        }
+        expected = new Chunk(chunk.attempt(), chunk.index() + 1);
+        if (sent.getDone()) {
             sync(division.getRaftStorage().getStorageDir().getStateMachineDir().toPath());
         }
         return reply;
@@ -125,13 +141,27 @@ final class RaftAnswers {
             InstallSnapshotRequestProto request, RaftServer.Division here) {
         InstallSnapshotRequestProto.Builder mended = request.toBuilder();
         long end = request.getSnapshotChunk().getTermIndex().getIndex();
-        if (request.getLeaderTerm() < here.getInfo().getCurrentTerm()) {
+        if (isOfFormerLeader(request, here.getInfo()) || hasAgreedOn(here.getRaftLog(), end)) {
             mended.clearLastRaftConfigurationLogEntryProto();
-        } else if (here.getRaftLog().getLastCommittedIndex() < end
-                && end < request.getLastRaftConfigurationLogEntryProto().getIndex()) {
+        } else if (end < request.getLastRaftConfigurationLogEntryProto().getIndex()) {
             mended.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(end);
         }
         return mended.build();
+    }
+
+    /** One that has just learned of a later term may send under that. */
+    private static boolean isOfFormerLeader(InstallSnapshotRequestProto request, DivisionInfo here) {
+        RaftPeerId known = here.getLeaderId();
+        boolean isOfAnother = known != null
+                && !known.toByteString().equals(request.getServerRequest().getRequestorId());
+        return request.getLeaderTerm() < here.getCurrentTerm()
+                || (request.getLeaderTerm() == here.getCurrentTerm() && isOfAnother);
+    }
+
+    /** Whether entries, and not only a snapshot, reach so far: they tell who votes then. */
+    private static boolean hasAgreedOn(RaftLog log, long index) {
+        TermIndex last = log.getLastEntryTermIndex();
+        return last != null && Math.min(last.getIndex(), log.getLastCommittedIndex()) >= index;
     }
 
     /** Ratis does not, though the snapshot takes the place of its log. */

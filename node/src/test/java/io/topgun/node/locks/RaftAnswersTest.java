@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -228,6 +229,7 @@ class RaftAnswersTest extends RaftServers {
         lead(1);
         acquire("a", "ada");
         lead(2);
+        startUntilItHasASnapshotTwice(3);
         CompletableFuture<Set<Long>> known = new CompletableFuture<>();
         way = (there, kind, request) -> {
             if (storeOf(there) == 3 && kind == RaftPost.Kind.APPEND && !known.isDone()) {
@@ -248,9 +250,43 @@ class RaftAnswersTest extends RaftServers {
             return there.answer(kind, request);
         };
 
+        deaf.clear();
         start(3);
 
         assertEquals(more, known.get(30, TimeUnit.SECONDS));
+    }
+
+    /** As where the first answer is lost. */
+    private void startUntilItHasASnapshotTwice(long store) throws IOException {
+        way = (there, kind, request) -> {
+            byte[] reply = there.answer(kind, request);
+            if (storeOf(there) == store && kind == RaftPost.Kind.SNAPSHOT) {
+                await().atMost(PATIENCE).until(() -> !there.machine().isNew());
+                there.answer(kind, request);
+                deaf.add(store);
+            }
+            return reply;
+        };
+        start(store);
+        await().atMost(PATIENCE).until(() -> deaf.contains(store));
+        stop(store);
+    }
+
+    @Test
+    void shouldStillStandWhenAPartOfASnapshotHasComeOutOfOrder() throws Exception {
+        start(1);
+        InstallSnapshotRequestProto.Builder part = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(from(2))
+                .setLeaderTerm(1);
+        part.getSnapshotChunkBuilder().setRequestIndex(1);
+        assertThrows(
+                IOException.class,
+                () -> server(1).answer(RaftPost.Kind.SNAPSHOT, part.build().toByteArray()));
+
+        mute.add(2L);
+        start(2);
+
+        assertEquals(1, storeOf(leader()));
     }
 
     private static RaftRpcRequestProto.Builder from(long store) {

@@ -49,6 +49,10 @@ abstract class RaftServers {
         byte[] ask(Raft there, RaftPost.Kind kind, byte[] request) throws IOException;
     }
 
+    Path disk(long store) {
+        return dir.resolve("" + store);
+    }
+
     Raft server(long store) {
         return Objects.requireNonNull(running.get(store));
     }
@@ -66,7 +70,7 @@ abstract class RaftServers {
         };
         Raft.Pace pace = new Raft.Pace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
         Standing group = new Standing(GROUP, voters, false, false);
-        running.put(store, Raft.start(dir.resolve("" + store), store, group, peers, pace));
+        running.put(store, Raft.start(disk(store), store, group, peers, pace));
     }
 
     void stop(long store) throws IOException {

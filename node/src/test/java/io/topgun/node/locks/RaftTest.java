@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -215,6 +216,29 @@ class RaftTest extends RaftServers {
         Exception refusal = assertThrows(Exception.class, () -> start(1));
 
         assertTrue(refusal.toString().contains("MD5"), refusal::toString);
+    }
+
+    @Test
+    void shouldGoOnWhenItWasKilledBetweenASnapshotAndTheEndOfItsLog() throws Exception {
+        startAll();
+        long fence = acquire("a", "ada");
+        lead(3);
+        stop(3);
+        lead(1);
+        askOften(leader());
+        LockMachine machine = server(1).machine();
+        stop(1);
+        Path snapshot = machine.getLatestSnapshot().getFiles().getFirst().getPath();
+        for (Path file : List.of(snapshot, Path.of(snapshot + ".md5"))) {
+            Files.copy(file, disk(3).resolve(disk(1).relativize(file)));
+        }
+
+        for (int starts = 0; starts < 2; starts++) {
+            start(3);
+            lead(3);
+            assertEquals(fence, acquire("a", "ada"));
+            stop(3);
+        }
     }
 
     /** As long as there are requests, Ratis does not look how it is. */
