@@ -61,9 +61,9 @@ export class Receding {
 
   #drop(): void {
     const nowMs = performance.now();
-    const left = this.#shown.findIndex(({ untilMs }) => untilMs > nowMs);
-    const gone = this.#shown.splice(0, left < 0 ? this.#shown.length : left);
-    for (const { replica, key, delta } of gone) replica.removePending(key, delta, false);
+    const over = this.#shown.filter(({ untilMs }) => untilMs <= nowMs);
+    this.#shown.splice(0, over.length);
+    for (const { replica, key, delta } of over) replica.removePending(key, delta, false);
     const [next] = this.#shown;
     this.#timer = next && setTimeout(() => this.#drop(), next.untilMs - nowMs);
   }
