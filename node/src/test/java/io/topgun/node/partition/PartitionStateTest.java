@@ -6,7 +6,6 @@ import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.CborItems;
@@ -25,6 +24,8 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -358,7 +359,7 @@ class PartitionStateTest {
                 .toArray(OrTag[]::new);
         state.apply(merged("m", "k", OrCell.of(tags)));
         state.apply(new Event.FrontierAdvanced(100_000));
-        assertTimeout(Duration.ofSeconds(5), () -> assertEquals(List.of(), refused(op(1, "k", OrCell.of(tags)))));
+        assertTakenInLittleTime(op(1, "k", OrCell.of(tags)));
     }
 
     @Test
@@ -372,6 +373,15 @@ class PartitionStateTest {
         String[] last = Arrays.copyOfRange(names, count - 1_000, count);
         FieldsCell old = FieldsCell.update(Stamp.of(0, 0, "w"), last, Arrays.copyOf(removed, last.length));
         Op[] ops = IntStream.range(0, 100).mapToObj(i -> op(i, "k", old)).toArray(Op[]::new);
-        assertTimeout(Duration.ofSeconds(5), () -> assertEquals(List.of(), refused(ops)));
+        assertTakenInLittleTime(ops);
+    }
+
+    /** Of the processor: by the clock it takes as much longer as other tests run beside it. */
+    private void assertTakenInLittleTime(Op... ops) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long beforeNanos = threads.getCurrentThreadCpuTime();
+        assertEquals(List.of(), refused(ops));
+        Duration taken = Duration.ofNanos(threads.getCurrentThreadCpuTime() - beforeNanos);
+        assertTrue(taken.toSeconds() < 5, taken::toString);
     }
 }
