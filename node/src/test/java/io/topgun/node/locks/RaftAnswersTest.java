@@ -30,6 +30,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that are stopped, or asked, at the worst moment. */
@@ -105,6 +106,7 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeginAgainForALeaderAndForNoCandidateWhenItWasToldToEnd() throws Exception {
         startAll();
         stop(3);
@@ -123,6 +125,7 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
+    @Tag("slow")
     void shouldCatchUpWhenNobodyHeardItsFirstEntry() throws Exception {
         way = (there, kind, request) -> {
             if (kind == RaftPost.Kind.APPEND) {
@@ -146,6 +149,7 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepItsVotersWhenTheSnapshotOfAFormerLeaderComesLate() throws Exception {
         startAll();
         stop(3);
@@ -218,6 +222,7 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTheVotersOfASnapshotWhenItHasOnlySomeOfTheEntriesBehindIt() throws Exception {
         Set<Long> more = Set.of(1L, 2L, 3L, 4L);
         startAll();
