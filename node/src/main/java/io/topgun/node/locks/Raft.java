@@ -143,6 +143,7 @@ final class Raft implements AutoCloseable {
     private void endWithoutLog() throws IOException {
         Path current =
                 division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
+        RaftAnswers.syncSnapshot(division());
         close();
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(current, "log_*")) {
             for (Path segment : segments) {

@@ -128,7 +128,7 @@ final class RaftAnswers {
         }
         expected = new Chunk(chunk.attempt(), chunk.index() + 1);
         if (sent.getDone()) {
-            sync(division.getRaftStorage().getStorageDir().getStateMachineDir().toPath());
+            syncSnapshot(division);
         }
         return reply;
     }
@@ -165,7 +165,9 @@ final class RaftAnswers {
     }
 
     /** Ratis does not, though the snapshot takes the place of its log. */
-    private static void sync(Path snapshots) throws IOException {
+    static void syncSnapshot(RaftServer.Division here) throws IOException {
+        Path snapshots =
+                here.getRaftStorage().getStorageDir().getStateMachineDir().toPath();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
             for (Path file : files) {
                 WholeFile.sync(file);
