@@ -122,12 +122,13 @@ describe('a client whose node dies', () => {
   });
 });
 
-const realTimeout = setTimeout;
+/** What is sent on loopback is there at the event loop's next turn, however late that is; a greeting takes a few. */
+const TURNS = 20;
 
 /** Lets time pass by a clock that is not real, and what is on the sockets arrive. */
 async function pass(ms: number): Promise<void> {
   await vi.advanceTimersByTimeAsync(ms);
-  await new Promise((resolve) => realTimeout(resolve, 5));
+  for (let turn = 0; turn < TURNS; turn++) await new Promise(setImmediate);
 }
 
 describe('a client of several nodes', () => {
