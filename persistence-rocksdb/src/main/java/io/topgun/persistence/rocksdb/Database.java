@@ -70,23 +70,28 @@ final class Database implements AutoCloseable {
     static Database open(StoreSettings settings, Path dir, long syncedTo) throws RocksDBException {
         refuseRemains(dir);
         refuseUnknownFamilies(dir);
-        if (syncedTo > 0 && latestSequenceNumber(settings, dir) < syncedTo)
+        if (syncedTo > 0 && wholeUpTo(settings, dir) < syncedTo)
             throw new RocksStoreException(
                     Reason.CORRUPT,
-                    "the store lacks writes that were synced, as its log (%s/*.log) is missing, damaged or cut short."
+                    "the store lacks writes that were synced, as a log (%s/*.log) or the MANIFEST there is missing, damaged or cut short."
                                     .formatted(dir)
                             + " To go on without them: touch " + dir.resolveSibling(RocksStore.RESTORED));
         return new Database(settings, dir, RocksDB::open);
     }
 
     /**
-     * Only reads: who opens it to write is done with its logs, also with one that could still be brought back. So it makes no family, and
-     * a version that adds one has to leave that out here.
+     * The sequence number up to which nothing is missing. Only reads: who opens it to write is done with its logs, also with one that could
+     * still be brought back, and deletes the tables that the MANIFEST does not tell of. So it makes no family, and a version that adds one
+     * has to leave that out here.
      */
-    private static long latestSequenceNumber(StoreSettings settings, Path dir) throws RocksDBException {
+    private static long wholeUpTo(StoreSettings settings, Path dir) throws RocksDBException {
         if (!exists(dir)) return 0;
-        try (Database found = new Database(settings, dir, RocksDB::openReadOnly)) {
-            return found.db.getLatestSequenceNumber();
+        try (LogScan logs = new LogScan()) {
+            Opener scanning = (options, path, families, handles) ->
+                    RocksDB.openReadOnly(options.setWalFilter(logs), path, families, handles);
+            try (Database tables = new Database(settings, dir, scanning)) {
+                return logs.reach(tables.db.getLatestSequenceNumber());
+            }
         }
     }
 

@@ -117,6 +117,9 @@ final class RocksStore implements AutoCloseable {
             try (WriteOptions sync = new WriteOptions().setSync(true)) {
                 database.db().put(database.family(Column.META), sync, Keys.STORE, identity.encoded());
             }
+            // The MANIFEST tells of the tables of a start family by family. With this flush behind them, there is a
+            // gap before the log wherever it is cut off.
+            if (stored != null) database.flush();
             synced.reset(database.db().getLatestSequenceNumber());
             Files.deleteIfExists(restored);
             return new RocksStore(opening, lock, synced, database, identity);

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real process that writes, ended by force or by the system's limits. */
 class CrashTest {
-    private static final int KILLS = 4;
+    private static final int KILLS = Integer.getInteger("kills", 4);
     private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
 
     @TempDir
     Path dir;
 
-    private Process start() throws IOException {
+    private Process start(String memtable) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(
@@ -36,7 +36,8 @@ class CrashTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 CrashWriter.class.getName(),
-                dir.toString()));
+                dir.toString(),
+                memtable));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -78,13 +79,15 @@ class CrashTest {
         List<String> texts = store.texts(id);
         for (int n = 0; n < texts.size(); n++) assertEquals(id + "-" + (highest - texts.size() + 1 + n), texts.get(n));
         assertTrue(texts.size() >= Math.min(20, highest), id + " has " + texts.size() + " events");
+        confirmed.put(id, highest); // what a start has found stays, too
     }
 
+    /** With the smallest memtables, so that many a kill comes in the midst of a flush. */
     @Test
     void shouldHaveAllThatWasConfirmedAfterEachKill() throws Exception {
         Map<String, Long> confirmed = new HashMap<>();
         for (int kill = 1; kill <= KILLS; kill++) {
-            killAfter(start(), 37 * kill * kill, confirmed);
+            killAfter(start("64 KiB"), 1 + 37 * kill * kill % 997, confirmed);
             assertAllThereOnce(confirmed);
         }
     }
@@ -93,7 +96,7 @@ class CrashTest {
     void shouldStopWritingAndKeepAllThatWasConfirmedWhenTheDiskTakesNoMore() throws Exception {
         assumeTrue(Files.isExecutable(PRLIMIT));
         Map<String, Long> confirmed = new HashMap<>();
-        Process process = start();
+        Process process = start("16 MiB");
         try (BufferedReader out = process.inputReader()) {
             note(out.readLine(), confirmed);
             // No file may grow beyond this: a write to the log fails in its middle.

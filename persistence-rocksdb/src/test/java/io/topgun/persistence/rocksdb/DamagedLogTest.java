@@ -141,6 +141,72 @@ class DamagedLogTest {
         }
     }
 
+    /** The tables of a flush that it no longer tells of would be deleted as nobody's, and the log goes on behind them. */
+    @Test
+    void shouldHaveAllOrNotOpenWhereverTheManifestIsCutOff() throws IOException {
+        Path flushed = dir.resolve("flushed");
+        try (TestStore store = new TestStore(crashed)) {
+            await(store.append("p", 4, "d"));
+            store.store().copyTo(dir.resolve("backup"));
+            await(store.append("p", 5, "e"));
+            StoreFiles.copy(crashed, flushed);
+        }
+        assertHasAllOrIsRefusedWhereverTheManifestIsCutOff(List.of("a", "b", "c", "d", "e"), flushed);
+    }
+
+    /** That one is noted family by family, and the first of them has the latest row here. */
+    @Test
+    void shouldHaveAllOrNotOpenWhenTheManifestLacksTheFlushOfAStart() throws IOException {
+        Path again = dir.resolve("again");
+        Path started = dir.resolve("started");
+        try (TestStore store = new TestStore(crashed)) {
+            await(store.append("p", 4, "d"));
+            await(store.deleteTo("p", 1));
+            StoreFiles.copy(crashed, again);
+        }
+        try (TestStore store = new TestStore(again)) {
+            await(store.append("p", 5, "e"));
+            StoreFiles.copy(again, started);
+        }
+        assertHasAllOrIsRefusedWhereverTheManifestIsCutOff(List.of("b", "c", "d", "e"), started);
+    }
+
+    /** As a kill in the midst of a flush leaves them: the next log is begun, and no table has what is in the one before. */
+    @Test
+    void shouldNotOpenWithoutTheOlderOfTwoLogs() throws IOException {
+        Path flushing = dir.resolve("flushing");
+        Path older;
+        try (TestStore store = new TestStore(crashed)) {
+            await(store.append("p", 4, "d"));
+            StoreFiles.copyDatabase(crashed, flushing);
+            older = StoreFiles.log(flushing);
+            store.store().copyTo(dir.resolve("backup"));
+            await(store.append("p", 5, "e"));
+            Path newer = StoreFiles.log(crashed);
+            Files.copy(newer, older.resolveSibling(newer.getFileName()));
+            Files.copy(crashed.resolve(RocksStore.SYNCED), flushing.resolve(RocksStore.SYNCED));
+        }
+        Path away = Files.move(older, dir.resolve("away"));
+        assertRefused(flushing);
+        Files.move(away, older);
+        assertHas(List.of("a", "b", "c", "d", "e"), flushing);
+    }
+
+    private void assertHasAllOrIsRefusedWhereverTheManifestIsCutOff(List<String> events, Path store)
+            throws IOException {
+        for (int length = 0; length < Files.size(StoreFiles.manifest(store)); length += 20) {
+            Path copy = dir.resolve("cut-" + length);
+            StoreFiles.copy(store, copy);
+            cut(StoreFiles.manifest(copy), length);
+            try (TestStore opened = new TestStore(copy)) {
+                assertEquals(events, opened.texts("p"), "cut at " + length);
+            } catch (RocksStoreException refused) {
+                assertEquals(Reason.CORRUPT, refused.reason(), "cut at " + length + ": " + refused.getCause());
+            }
+        }
+        assertHas(events, store);
+    }
+
     @Test
     void shouldGoOnAsAnotherStoreWithWhatIsLeftWhenToldSo() throws IOException {
         flip(StoreFiles.log(crashed), lengths.get(1));

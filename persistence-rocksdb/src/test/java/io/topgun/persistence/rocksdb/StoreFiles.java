@@ -2,7 +2,9 @@ package io.topgun.persistence.rocksdb;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,15 +12,20 @@ import java.util.stream.Stream;
 final class StoreFiles {
     private StoreFiles() {}
 
-    /** The write-ahead log of one that has only one. */
+    /** The write-ahead log that is written to. */
     static Path log(Path store) throws IOException {
-        return logs(store).getFirst();
+        return Collections.max(logs(store));
     }
 
     static List<Path> logs(Path store) throws IOException {
         try (Stream<Path> files = Files.list(store.resolve("db"))) {
             return files.filter(file -> file.toString().endsWith(".log")).toList();
         }
+    }
+
+    static Path manifest(Path store) throws IOException {
+        return store.resolve("db")
+                .resolve(Files.readString(store.resolve("db/CURRENT")).strip());
     }
 
     /** What is left of one at rest whose process is killed now. */
@@ -31,7 +38,13 @@ final class StoreFiles {
     static void copyDatabase(Path from, Path to) throws IOException {
         Files.createDirectories(to.resolve("db"));
         try (Stream<Path> files = Files.list(from.resolve("db"))) {
-            for (Path file : files.toList()) Files.copy(file, to.resolve("db").resolve(file.getFileName()));
+            for (Path file : files.toList()) {
+                try {
+                    Files.copy(file, to.resolve("db").resolve(file.getFileName()));
+                } catch (NoSuchFileException e) {
+                    // A log is deleted a moment behind its flush.
+                }
+            }
         }
     }
 }
