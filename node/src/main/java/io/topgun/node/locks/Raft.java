@@ -13,10 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -33,7 +31,6 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -41,7 +38,6 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,24 +46,8 @@ import org.slf4j.LoggerFactory;
 /** This node's part in the group whose voters agree on one order of requests: a server of Apache Ratis with a {@link LockMachine}. */
 final class Raft implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Raft.class);
-    /**
-     * One that is away is asked again so often: later than a quarter of the time without a word, or Ratis sends it entries at once, and its
-     * appender ends where what lies before them is gone ({@link RaftPost#proven}).
-     */
-    static final TimeDuration ASK_AGAIN = TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
-
-    /**
-     * For so long a leader that has lost its majority does not stand, though its log may be the only one that can win; 10 s by default.
-     * Behind as long a pause of the JVM it steps down.
-     */
-    private static final TimeDuration STAND_AGAIN = TimeDuration.valueOf(3, TimeUnit.SECONDS);
-
     private static final long HAND_ON_WITHIN_MS = 2_000;
-    /** A remote message has to hold it. */
-    private static final SizeInBytes MESSAGE = SizeInBytes.valueOf("64KB");
-
-    /** A second without a word of the leader: a pause of a JVM is no reason to elect another one. */
-    private static final Pace PACE = new Pace(System::nanoTime, 1_000, 20_000);
+    private static final long END_WITHIN_MS = 10_000;
 
     private final RaftServer server;
     private final Standing group;
@@ -77,19 +57,6 @@ final class Raft implements AutoCloseable {
     private final RaftAnswers answers;
     private final Unflushed unflushed = new Unflushed();
     private volatile boolean isToBeginAgain;
-
-    /**
-     * How time is counted.
-     *
-     * @param elapsedNanos a clock that nobody sets
-     * @param electionMs another leader is elected that long after the last word of one, or up to twice as long
-     * @param snapshotEvery so many requests
-     */
-    record Pace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
-        TimeDuration election(int times) {
-            return TimeDuration.valueOf((long) times * electionMs, TimeUnit.MILLISECONDS);
-        }
-    }
 
     private Raft(RaftServer server, Standing group, LockMachine machine, TimeDuration changeWithin) {
         this.server = server;
@@ -105,10 +72,10 @@ final class Raft implements AutoCloseable {
      * @param dir below which each group has a directory of its own
      */
     static Raft start(Path dir, long storeId, Standing group, RaftPost.Peers peers) throws IOException {
-        return start(dir, storeId, group, peers, PACE);
+        return start(dir, storeId, group, peers, RaftPace.USUAL);
     }
 
-    static Raft start(Path dir, long storeId, Standing group, RaftPost.Peers peers, Pace pace) throws IOException {
+    static Raft start(Path dir, long storeId, Standing group, RaftPost.Peers peers, RaftPace pace) throws IOException {
         Path own = group.in(dir);
         LockMachine machine = new LockMachine(pace.elapsedNanos());
         // Others learn from those who vote who does.
@@ -119,7 +86,7 @@ final class Raft implements AutoCloseable {
                 .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(group.id()), voters))
                 .setOption(isKnown ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .setStateMachine(machine)
-                .setProperties(properties(own, pace))
+                .setProperties(pace.properties(own))
                 .setParameters(RaftPost.with(peers))
                 .build();
         Raft raft = new Raft(server, group, machine, pace.election(10));
@@ -150,30 +117,6 @@ final class Raft implements AutoCloseable {
                 Files.delete(segment);
             }
         }
-    }
-
-    private static RaftProperties properties(Path dir, Pace pace) {
-        RaftProperties properties = new RaftProperties();
-        RaftConfigKeys.Rpc.setType(properties, new RaftPost());
-        RaftServerConfigKeys.setStorageDir(properties, List.of(dir.toFile()));
-        // A process that was stopped goes on: what it missed the others tell.
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, pace.election(1));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, pace.election(2));
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STAND_AGAIN);
-        RaftServerConfigKeys.Rpc.setSleepTime(properties, ASK_AGAIN);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        RaftServerConfigKeys.Log.setPurgeGap(properties, 1); // with each snapshot, also where a test has many
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MESSAGE);
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, MESSAGE);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, pace.snapshotEvery());
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 1);
-        return properties;
     }
 
     private static RaftPeerId peerId(long storeId) {
@@ -243,7 +186,7 @@ final class Raft implements AutoCloseable {
      */
     private void beginAgainFor(RaftPost.Kind question) throws IOException {
         boolean isWanted = question != RaftPost.Kind.VOTE || !voters().contains(storeId(server.getId()));
-        if (isWanted && division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED) {
+        if (isWanted && state() == LifeCycle.State.CLOSED) {
             isToBeginAgain = true;
         }
     }
@@ -272,6 +215,10 @@ final class Raft implements AutoCloseable {
 
     private RaftServer.Division division() throws IOException {
         return server.getDivision(groupId());
+    }
+
+    private LifeCycle.State state() throws IOException {
+        return division().getInfo().getLifeCycleState();
     }
 
     /** Whether this node decides, and knows all that was decided before. */
@@ -388,9 +335,17 @@ final class Raft implements AutoCloseable {
         return new LockAnswer.Elsewhere(leader == null ? 0 : storeId(leader.getId()));
     }
 
+    /** Ratis does not wait for a server that is ending itself, and has its files till then. */
     @Override
     public synchronized void close() throws IOException {
         isToBeginAgain = true;
         server.close();
+        long begun = System.nanoTime();
+        while (state() == LifeCycle.State.CLOSING) {
+            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) > END_WITHIN_MS) {
+                throw new IOException("the log of locks has not closed within " + END_WITHIN_MS + " ms");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 }

@@ -163,7 +163,7 @@ public final class RaftPost implements RpcType {
                 return InstallSnapshotReplyProto.parseFrom(
                         ask(request.getServerRequest(), Kind.SNAPSHOT, request.toByteArray()));
             } catch (IOException e) {
-                LockSupport.parkNanos(Raft.ASK_AGAIN.toLong(TimeUnit.NANOSECONDS));
+                LockSupport.parkNanos(RaftPace.ASK_AGAIN.toLong(TimeUnit.NANOSECONDS));
                 throw e;
             }
         }

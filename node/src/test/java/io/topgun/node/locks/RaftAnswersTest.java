@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -83,12 +86,12 @@ class RaftAnswersTest extends RaftServers {
         long fence = acquire("a", "ada");
         long first = storeOf(leader());
         way = (there, kind, request) -> {
-            byte[] reply = there.answer(kind, request);
             if (brings(kind, request, 1, 2)) {
                 mute.add(first);
+                there.answer(kind, request);
                 throw new IOException("lost");
             }
-            return reply;
+            return there.answer(kind, request);
         };
         while (mute.isEmpty()) {
             lead(first);
@@ -262,19 +265,72 @@ class RaftAnswersTest extends RaftServers {
     }
 
     /** As where the first answer is lost. */
-    private void startUntilItHasASnapshotTwice(long store) throws IOException {
+    private void startUntilItHasASnapshotTwice(long store) throws Exception {
+        CompletableFuture<byte[]> snapshot = new CompletableFuture<>();
+        way = (there, kind, request) -> {
+            if (storeOf(there) == store && kind == RaftPost.Kind.SNAPSHOT) {
+                deaf.add(store);
+                snapshot.complete(request);
+                throw new IOException("lost");
+            }
+            return there.answer(kind, request);
+        };
+        start(store);
+        server(store).answer(RaftPost.Kind.SNAPSHOT, snapshot.get(30, TimeUnit.SECONDS));
+        await().atMost(PATIENCE).until(() -> !server(store).machine().isNew());
+        server(store).answer(RaftPost.Kind.SNAPSHOT, snapshot.get());
+        stop(store);
+    }
+
+    @Test
+    void shouldHaveEveryLockWhenASnapshotHasComeInParts() throws Exception {
+        startAll();
+        stop(3);
+        Map<String, Long> fences = new HashMap<>();
+        for (int i = 0; i < 5; i++) {
+            String lock = Integer.toString(i).repeat(30_000);
+            fences.put(lock, acquire(lock, "ada"));
+        }
+        lead(3 - storeOf(leader())); // another leader begins another file of the log, and old files go
+        askOften(leader());
+        Set<Integer> parts = ConcurrentHashMap.newKeySet();
         way = (there, kind, request) -> {
             byte[] reply = there.answer(kind, request);
-            if (storeOf(there) == store && kind == RaftPost.Kind.SNAPSHOT) {
-                await().atMost(PATIENCE).until(() -> !there.machine().isNew());
-                there.answer(kind, request);
-                deaf.add(store);
+            if (kind == RaftPost.Kind.SNAPSHOT
+                    && parts.add(InstallSnapshotRequestProto.parseFrom(request)
+                            .getSnapshotChunk()
+                            .getRequestIndex())) {
+                throw new IOException("lost"); // the first answer to each
             }
             return reply;
         };
-        start(store);
-        await().atMost(PATIENCE).until(() -> deaf.contains(store));
-        stop(store);
+
+        start(3);
+        lead(3);
+
+        assertEquals(Set.of(0, 1, 2), parts);
+        do {
+            lead(3);
+            fences.forEach((lock, fence) -> assertEquals(fence, acquire(lock, "ada")));
+        } while (!leads(server(3))); // else another one may have answered
+    }
+
+    /** As one does that is told by an answer to its candidacy that it has no vote. */
+    @Test
+    void shouldBeginAgainWhenItIsStillEndingItself() throws Exception {
+        voters = Set.of(1L);
+        start(1);
+        for (int i = 0; i < 3; i++) {
+            acquire("a", "ada");
+            RaftServer.Division ending = division(1);
+            Thread.ofPlatform().start(ending::close);
+            while (server(1).isAlive()) {
+                Thread.onSpinWait();
+            }
+            stop(1);
+            assertEquals(LifeCycle.State.CLOSED, ending.getInfo().getLifeCycleState());
+            start(1);
+        }
     }
 
     @Test

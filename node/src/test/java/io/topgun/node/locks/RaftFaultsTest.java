@@ -7,13 +7,13 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +26,7 @@ class RaftFaultsTest extends RaftServers {
 
     private final Map<String, Long> fences = new ConcurrentHashMap<>();
     private int locks;
+    private int questionsLeft;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -35,10 +36,10 @@ class RaftFaultsTest extends RaftServers {
             start(store);
         }
         for (int round = 0; round < ROUNDS; round++) {
-            awaitLeader();
+            Raft leader = awaitLeader();
             cutOffBehind(random.nextInt(16), random.nextLong(SERVERS) + 1);
-            changeWhileAsked(leader(), random.nextLong(SERVERS) + 1);
-            way = Raft::answer;
+            changeWhileAsked(leader, random.nextLong(SERVERS) + 1);
+            cutOffNobody();
             for (long store : List.copyOf(deaf)) {
                 stop(store);
                 start(store);
@@ -48,30 +49,36 @@ class RaftFaultsTest extends RaftServers {
         }
         assertFalse(fences.isEmpty());
         for (String lock : Set.copyOf(fences.keySet())) {
-            reviveUntil(() -> hasLeader() && confirms(lock));
+            reviveUntil(() -> confirms(lock));
         }
     }
 
-    private boolean hasLeader() {
-        return running.values().stream().anyMatch(RaftServers::leads);
-    }
-
-    private void awaitLeader() {
-        reviveUntil(this::hasLeader);
+    private Raft awaitLeader() {
+        reviveUntil(() -> leaderNow().isPresent());
+        return leaderNow().orElseGet(this::awaitLeader);
     }
 
     /** Behind so many more questions a server is cut off, and the answer to the last one is lost. */
-    private void cutOffBehind(int questions, long store) {
-        AtomicInteger left = new AtomicInteger(questions);
+    private synchronized void cutOffBehind(int questions, long store) {
+        questionsLeft = questions;
         way = (there, kind, request) -> {
             byte[] reply = there.answer(kind, request);
-            if (left.getAndDecrement() == 0) {
-                mute.add(store);
-                deaf.add(store);
-                throw new IOException("lost");
-            }
+            cutOffIfDue(store);
             return reply;
         };
+    }
+
+    private synchronized void cutOffIfDue(long store) throws IOException {
+        if (questionsLeft-- == 0) {
+            mute.add(store);
+            deaf.add(store);
+            throw new IOException("lost");
+        }
+    }
+
+    /** Nor by a question that is on its way. */
+    private synchronized void cutOffNobody() {
+        questionsLeft = -1;
     }
 
     /** Has a server vote that does not, or no longer that does. */
@@ -94,7 +101,8 @@ class RaftFaultsTest extends RaftServers {
 
     /** Whether there is an answer; a lock that was forgotten would be given with another fence. */
     private boolean confirms(String lock) throws Exception {
-        if (ask(request(lock)) instanceof LockAnswer.Held held) {
+        Optional<Raft> leader = leaderNow();
+        if (leader.isPresent() && askOnce(leader.get(), request(lock)) instanceof LockAnswer.Held held) {
             assertEquals(fences.get(lock), held.fence(), lock);
             return true;
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -68,7 +69,7 @@ abstract class RaftServers {
             }
             return way.ask(there, kind, request);
         };
-        Raft.Pace pace = new Raft.Pace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
+        RaftPace pace = new RaftPace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
         Standing group = new Standing(GROUP, voters, false, false);
         running.put(store, Raft.start(disk(store), store, group, peers, pace));
     }
@@ -86,12 +87,12 @@ abstract class RaftServers {
 
     Raft leader() {
         return await().atMost(PATIENCE)
-                .until(
-                        () -> running.values().stream()
-                                .filter(RaftServers::leads)
-                                .findFirst(),
-                        found -> found.isPresent())
+                .until(this::leaderNow, Optional::isPresent)
                 .orElseThrow();
+    }
+
+    Optional<Raft> leaderNow() {
+        return running.values().stream().filter(RaftServers::leads).findFirst();
     }
 
     static boolean leads(Raft raft) {
@@ -102,11 +103,23 @@ abstract class RaftServers {
         }
     }
 
-    LockAnswer ask(LockRequest request) throws Exception {
-        return leader().submit(request).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    /** Until it is decided, as a node asks: one slow sync has a leader with a bare majority step down. */
+    LockAnswer ask(LockRequest request) {
+        return await().atMost(PATIENCE)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .until(() -> askOnce(leader(), request), RaftServers::isDecided);
     }
 
-    long acquire(String lock, String owner) throws Exception {
+    static LockAnswer askOnce(Raft raft, LockRequest request) throws Exception {
+        return raft.submit(request).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    }
+
+    private static boolean isDecided(LockAnswer answer) {
+        return !(answer instanceof LockAnswer.Elsewhere || answer instanceof LockAnswer.Unknown);
+    }
+
+    long acquire(String lock, String owner) {
         LockRequest request = new LockRequest.Acquire(lock, owner, 300_000, false);
         return assertInstanceOf(LockAnswer.Held.class, ask(request)).fence();
     }
@@ -141,11 +154,12 @@ abstract class RaftServers {
         });
     }
 
-    static void askOften(Raft leader) throws Exception {
-        for (int i = 0; i < 4 * SNAPSHOT_EVERY; i++) {
-            leader.submit(new LockRequest.Release("b", "nobody"))
-                    .toCompletableFuture()
-                    .get(30, TimeUnit.SECONDS);
+    void askOften(Raft leader) throws Exception {
+        LockRequest request = new LockRequest.Release("b", "nobody");
+        for (int decided = 0; decided < 4 * SNAPSHOT_EVERY; decided++) {
+            while (!isDecided(askOnce(leader, request))) {
+                leader = leader();
+            }
         }
     }
 
