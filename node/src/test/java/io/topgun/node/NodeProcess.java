@@ -84,7 +84,7 @@ public final class NodeProcess implements AutoCloseable {
         return new NodeProcess(builder(data, settings, javaOptions).start());
     }
 
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0)) {
             return socket.getLocalPort();
         }

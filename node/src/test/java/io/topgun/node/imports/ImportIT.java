@@ -10,20 +10,19 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.NodeProcess;
+import io.topgun.node.imports.Commands.Run;
 import io.topgun.protocol.CborReader;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.WireClient;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,30 +52,28 @@ class ImportIT {
     @SuppressWarnings("NullAway.Init")
     static Path directory;
 
-    private final List<Process> started = new ArrayList<>();
-    private final Map<Long, Path> logs = new HashMap<>();
     private final int port;
 
     @SuppressWarnings("NullAway.Init")
-    private Process node;
+    private Commands commands;
+
+    @SuppressWarnings("NullAway.Init")
+    private Run node;
 
     ImportIT() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        port = NodeProcess.freePort();
     }
 
     @BeforeAll
-    void start() throws IOException {
+    void begin() throws IOException {
+        commands = new Commands(directory);
         node = startNode();
-        awaitReady();
+        awaitReady(node);
     }
 
     @AfterAll
-    void killAll() throws InterruptedException {
-        for (Process process : started) {
-            process.destroyForcibly().waitFor();
-        }
+    void killAll() {
+        commands.close();
     }
 
     @Test
@@ -84,9 +81,9 @@ class ImportIT {
         Path file = Files.writeString(directory.resolve("rows.json"), """
                 [{"id": "a", "n": 1}, {"id": null}, {"id": "a", "n": 2}, {"n": 3}, {"id": "b", "n": 4.5}]
                 """);
-        Process run = startImport(file, "array", "{id}!");
-        assertEquals(1, run.waitFor());
-        String output = output(run);
+        Run run = startImport(file, "array", "{id}!");
+        assertEquals(1, run.exitCode());
+        String output = run.output();
         assertTrue(output.contains("row 2: INVALID_KEY: Field id of the key is null"), output);
         assertTrue(output.contains("row 3: DUPLICATE_KEY"), output);
         assertTrue(output.contains("row 4: INVALID_KEY: Field id of the key is missing"), output);
@@ -103,9 +100,9 @@ class ImportIT {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write("\"x\"\n7\n{\"broken\": \n".getBytes(StandardCharsets.UTF_8));
         }
-        Process run = startImport(file, "values", ".");
-        assertEquals(1, run.waitFor());
-        assertTrue(output(run).contains("row 3: BAD_JSON"), output(run));
+        Run run = startImport(file, "values", ".");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.output().contains("row 3: BAD_JSON"), run.output());
         Map<String, Cell> map = read("values");
         assertEquals(Set.of("x", "7"), map.keySet());
         ValueCell seven = (ValueCell) cell(map, "7");
@@ -123,33 +120,33 @@ class ImportIT {
     void shouldListWhatTheNodeRejects() throws Exception {
         count("kinds", "x");
         Path second = Files.writeString(directory.resolve("second.json"), "[{\"id\": \"x\"}, {\"id\": \"y\"}]");
-        Process run = startImport(second, "kinds", "id");
-        assertEquals(1, run.waitFor());
-        assertTrue(output(run).contains("row 1: KIND_MISMATCH"), output(run));
+        Run run = startImport(second, "kinds", "id");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.output().contains("row 1: KIND_MISMATCH"), run.output());
         assertEquals(Set.of("x", "y"), read("kinds").keySet());
         assertTrue(stateFiles().isEmpty(), "an import that is over leaves no state");
     }
 
     @Test
     void shouldExitWith2WhenMisused() throws Exception {
-        Process run = startImport(directory.resolve("none.json"), "m", "id");
-        assertEquals(2, run.waitFor());
-        assertTrue(output(run).contains("usage: topgun import"), output(run));
+        Run run = startImport(directory.resolve("none.json"), "m", "id");
+        assertEquals(2, run.exitCode());
+        assertTrue(run.output().contains("usage: topgun import"), run.output());
     }
 
     @Test
     @Tag("slow")
     void shouldGoOnWithTheSameStampsWhenKilled() throws Exception {
         Path file = manyRows();
-        Process first = startImport(file, "killed", "id");
+        Run first = startImport(file, "killed", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !first.isAlive());
-        first.destroyForcibly().waitFor();
+        first.kill();
         long done = rowsDone();
-        assertTrue(done > 0 && done < MANY, "killed too late: " + done + "\n" + output(first));
+        assertTrue(done > 0 && done < MANY, "killed too late: " + done + "\n" + first.output());
         restartNode();
-        Process second = startImport(file, "killed", "id");
-        assertEquals(0, second.waitFor(), () -> output(second));
-        assertTrue(output(second).contains("by an earlier run"), output(second));
+        Run second = startImport(file, "killed", "id");
+        assertEquals(0, second.exitCode(), second::output);
+        assertTrue(second.output().contains("by an earlier run"), second.output());
         assertImported("killed");
         assertTrue(stateFiles().isEmpty(), "an import that is over leaves no state");
     }
@@ -158,22 +155,22 @@ class ImportIT {
     void shouldTellAgainOfARowThatTheNodeRejectedBeforeItWasKilled() throws Exception {
         count("rejected", "5000");
         Path file = manyRows();
-        Process first = startImport(file, "rejected", "id");
+        Run first = startImport(file, "rejected", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() == 5_000 || !first.isAlive());
-        first.destroyForcibly().waitFor();
-        Process second = startImport(file, "rejected", "id");
-        assertEquals(1, second.waitFor(), () -> output(second));
-        assertTrue(output(second).contains("row 5001: KIND_MISMATCH"), output(second));
+        first.kill();
+        Run second = startImport(file, "rejected", "id");
+        assertEquals(1, second.exitCode(), second::output);
+        assertTrue(second.output().contains("row 5001: KIND_MISMATCH"), second.output());
     }
 
     @Test
     @Tag("slow")
     void shouldFinishWhenTheNodeIsKilledMeanwhile() throws Exception {
-        Process run = startImport(manyRows(), "restarted", "id");
+        Run run = startImport(manyRows(), "restarted", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !run.isAlive());
-        assertTrue(run.isAlive(), output(run));
+        assertTrue(run.isAlive(), run.output());
         restartNode();
-        assertEquals(0, run.waitFor(), () -> output(run));
+        assertEquals(0, run.exitCode(), run::output);
         assertImported("restarted");
     }
 
@@ -183,8 +180,8 @@ class ImportIT {
             var map = client.getMap("mended", Object.class);
             map.set("a", "mistake").join();
             Path file = Files.writeString(directory.resolve("mended.jsonl"), "{\"key\":\"a\",\"value\":{\"n\":1}}");
-            Process run = startImport(file, "mended");
-            assertEquals(0, run.waitFor(), () -> output(run));
+            Run run = startImport(file, "mended");
+            assertEquals(0, run.exitCode(), run::output);
             await().atMost(PATIENCE).until(() -> map.get("a").equals(Optional.of(Map.of("n", 1))));
         }
     }
@@ -200,20 +197,20 @@ class ImportIT {
                 {"key":"d","count":-3}
                 """;
         Path file = Files.writeString(directory.resolve("exported.jsonl"), values + others);
-        Process run = startImport(file, "exported");
-        assertEquals(1, run.waitFor());
-        assertTrue(output(run).contains("row 3: INVALID_VALUE: Sets and counters are not imported: c"), output(run));
+        Run run = startImport(file, "exported");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.output().contains("row 3: INVALID_VALUE: Sets and counters are not imported: c"), run.output());
         try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port);
                 TopGunClient other = TopGunClient.connect("http://127.0.0.1:" + port)) {
             client.getORMap("exported", Object.class).add("c", "red").join();
             client.getORMap("exported", Object.class).add("c", Map.of("n", 1)).join();
             other.getCounters("exported").add("d", -3).join();
         }
-        Process export = start("export", "exported", "--url", "http://127.0.0.1:" + port);
-        assertEquals(0, export.waitFor(), () -> output(export));
+        Run export = commands.start("export", "exported", "--url", "http://127.0.0.1:" + port);
+        assertEquals(0, export.exitCode(), export::output);
         assertEquals(
                 values + others,
-                output(export)
+                export.output()
                         .lines()
                         .filter(line -> line.startsWith("{"))
                         .collect(Collectors.joining("\n", "", "\n")));
@@ -222,51 +219,50 @@ class ImportIT {
     @Test
     @Tag("slow")
     void shouldNotGoOnWhereTheFirstRowsAreLost() throws Exception {
-        Process run = startImport(manyRows(), "lost", "id");
+        Run run = startImport(manyRows(), "lost", "id");
         await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !run.isAlive());
-        assertTrue(run.isAlive(), output(run));
-        node.destroyForcibly().waitFor();
+        assertTrue(run.isAlive(), run.output());
+        node.kill();
         Files.move(directory.resolve("data"), directory.resolve("gone"));
         restartNode();
-        assertEquals(1, run.waitFor(), () -> output(run));
+        assertEquals(1, run.exitCode(), run::output);
         assertEquals(
-                0, startImport(directory.resolve("many.json"), "lost", "id").waitFor());
+                0, startImport(directory.resolve("many.json"), "lost", "id").exitCode());
         assertImported("lost");
     }
 
     @Test
     @Tag("slow")
     void shouldTakeWhatNodesCanPromiseThatDoNotSync() throws Exception {
-        node.destroyForcibly().waitFor();
+        node.kill();
         Path config = Files.writeString(directory.resolve("fast.conf"), "topgun.persistence.rocksdb.sync = off");
         node = startFast(port, "fast", config);
-        awaitReady();
-        Process other = startFast(0, "other", config, "--join", seed());
+        awaitReady(node);
+        Run other = startFast(0, "other", config, "--join", seed());
         awaitReady(other);
         Path file = Files.writeString(directory.resolve("fast.json"), "[\"x\"]");
-        Process run = startImport(file, "fast", ".");
-        assertTrue(run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), () -> output(run));
-        assertEquals(0, run.exitValue(), () -> output(run));
-        other.destroyForcibly().waitFor();
+        Run run = startImport(file, "fast", ".");
+        assertEquals(0, run.exitCode(), run::output);
+        other.kill();
         restartNode();
     }
 
     @Test
     @Tag("slow")
     void shouldHaveEachRowOnTwoDisksWhenThereAreTwoNodes() throws Exception {
-        node.destroyForcibly().waitFor();
-        node = start("start", "--port", Integer.toString(port), "--data", "first");
-        awaitReady();
-        Process other = start("start", "--port", "0", "--data", "second", "--join", seed());
+        node.kill();
+        node = commands.start("start", "--port", Integer.toString(port), "--data", "first");
+        awaitReady(node);
+        Run other = commands.start("start", "--port", "0", "--data", "second", "--join", seed());
         awaitReady(other);
-        Process run = startImport(Files.writeString(directory.resolve("twice.json"), "[1, 2, 3]"), "twice", ".");
-        assertEquals(0, run.waitFor(), () -> output(run));
+        Run run = startImport(Files.writeString(directory.resolve("twice.json"), "[1, 2, 3]"), "twice", ".");
+        assertEquals(0, run.exitCode(), run::output);
         List<String> acknowledged = NodeProcess.get(port, "/metrics")
                 .body()
                 .lines()
                 .filter(line -> line.startsWith("topgun_operations_acknowledged_total"))
                 .toList();
-        other.destroyForcibly().waitFor();
+        other.kill();
         restartNode();
         assertTrue(
                 acknowledged.stream().anyMatch(line -> line.contains("replicated") && line.endsWith(" 3.0")),
@@ -274,14 +270,14 @@ class ImportIT {
     }
 
     private String seed() {
-        return output(node).replaceAll("(?s).*--join (\\S+).*", "$1");
+        return node.output().replaceAll("(?s).*--join (\\S+).*", "$1");
     }
 
-    private Process startFast(int port, String data, Path config, String... more) throws IOException {
+    private Run startFast(int port, String data, Path config, String... more) throws IOException {
         List<String> args = new ArrayList<>(
                 List.of("start", "--port", Integer.toString(port), "--data", data, "--config", config.toString()));
         args.addAll(List.of(more));
-        return start(args.toArray(String[]::new));
+        return commands.start(args.toArray(String[]::new));
     }
 
     private Path manyRows() throws IOException {
@@ -320,56 +316,30 @@ class ImportIT {
     }
 
     private void restartNode() throws Exception {
-        node.destroyForcibly().waitFor();
+        node.kill();
         node = startNode();
-        awaitReady();
-    }
-
-    private Process startNode() throws IOException {
-        return start("start", "--port", Integer.toString(port), "--data", "data");
-    }
-
-    private void awaitReady() {
         awaitReady(node);
     }
 
-    private void awaitReady(Process one) {
-        await().atMost(PATIENCE).until(() -> !one.isAlive() || output(one).contains("--join"));
-        assertTrue(one.isAlive(), () -> output(one));
+    private Run startNode() throws IOException {
+        return commands.start("start", "--port", Integer.toString(port), "--data", "data");
     }
 
-    private Process startImport(Path file, String map, String key) throws IOException {
-        return start("import", file.toString(), map, "--key", key, "--url", sync().toString());
+    private void awaitReady(Run one) {
+        await().atMost(PATIENCE).until(() -> !one.isAlive() || one.output().contains("--join"));
+        assertTrue(one.isAlive(), one::output);
     }
 
-    private Process startImport(Path file, String map) throws IOException {
-        return start("import", file.toString(), map, "--url", sync().toString());
+    private Run startImport(Path file, String map, String key) throws IOException {
+        return commands.start("import", file.toString(), map, "--key", key, "--url", sync().toString());
+    }
+
+    private Run startImport(Path file, String map) throws IOException {
+        return commands.start("import", file.toString(), map, "--url", sync().toString());
     }
 
     private URI sync() {
         return URI.create("ws://127.0.0.1:" + port + "/sync");
-    }
-
-    private Process start(String... args) throws IOException {
-        List<String> command = NodeProcess.command();
-        command.addAll(List.of(args));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
-        builder.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
-        builder.environment().put("NO_COLOR", "1");
-        Path log = Files.createTempFile(directory, "process", ".log");
-        Process process = builder.redirectOutput(log.toFile()).start();
-        logs.put(process.pid(), log);
-        started.add(process);
-        return process;
-    }
-
-    private String output(Process process) {
-        try {
-            return Files.readString(Optional.ofNullable(logs.get(process.pid())).orElseThrow());
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
     }
 
     private List<Path> stateFiles() throws IOException {
