@@ -13,7 +13,7 @@ WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/m2 \
     mvn --batch-mode --no-transfer-progress --quiet -Dmaven.repo.local=/m2 \
-    -pl node -am -Dmaven.test.skip=true package
+    -pl node -am -Dmaven.test.skip=true -Dlint.skip package
 
 FROM eclipse-temurin:25-jre
 RUN useradd --system --uid 10001 --home-dir /var/lib/topgun --create-home --shell /usr/sbin/nologin topgun
