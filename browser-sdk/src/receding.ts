@@ -20,7 +20,7 @@ interface Shown {
 export class Receding {
   readonly #writer: string;
   /** The oldest first. */
-  readonly #shown: Shown[] = [];
+  readonly #shown: Set<Shown> = new Set();
   /** Set for as long as something is shown, also in a pause. */
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -46,7 +46,7 @@ export class Receding {
     if (mayBeForgotten(cell, frontierMs)) return;
     const delta = { cell };
     replica.addPending(key, delta);
-    this.#shown.push({ replica, key, delta, untilMs: performance.now() + SHOWN_FOR_MS });
+    this.#shown.add({ replica, key, delta, untilMs: performance.now() + SHOWN_FOR_MS });
     this.#timer ??= setTimeout(() => this.#drop(), SHOWN_FOR_MS);
   }
 
@@ -61,9 +61,11 @@ export class Receding {
 
   #drop(): void {
     const nowMs = performance.now();
-    const over = this.#shown.filter(({ untilMs }) => untilMs <= nowMs);
-    this.#shown.splice(0, over.length);
-    for (const { replica, key, delta } of over) replica.removePending(key, delta, false);
+    for (const shown of this.#shown) {
+      if (shown.untilMs > nowMs) break;
+      this.#shown.delete(shown);
+      shown.replica.removePending(shown.key, shown.delta, false);
+    }
     const [next] = this.#shown;
     this.#timer = next && setTimeout(() => this.#drop(), next.untilMs - nowMs);
   }
