@@ -37,7 +37,8 @@ describe('a table of cells', () => {
   });
 
   it('would be found out if it kept the digest of a cell that has changed', () => {
-    expect(() => fc.assert(fc.property(steps, (all) => checkAlike(all, forgetful())))).toThrow();
+    const isAlike = fc.property(steps, (all) => checkAlike(all, forgetful()));
+    expect(() => fc.assert(isAlike, { numRuns: 2_000 })).toThrow();
   });
 });
 

@@ -59,10 +59,10 @@ describe('the clock', () => {
 
   it('follows the server, and goes back to what was observed when it was ahead', () => {
     const clock = new HybridClock(() => 1_000_000, 'w');
-    clock.observe(400, 2);
+    clock.observe(400_000, 2);
     expect(clock.next().ms).toBe(1_000_000);
     clock.correct(300, 0);
     clock.rewind();
-    expect(clock.next()).toEqual({ ms: 400, counter: 3, writer: 'w' });
+    expect(clock.next()).toEqual({ ms: 400_000, counter: 3, writer: 'w' });
   });
 });

@@ -45,7 +45,7 @@ describe('an entry with an idle time', () => {
     map.subscribe(({ changes }) => {
       for (const { key, value } of changes) if (value === undefined) gone.push(key);
     });
-    await map.set('a', 1, { maxIdleMs: 200 }).server;
+    await map.set('a', 1, { maxIdleMs: 2_000 }).server;
     await until('it is over', () => map.size === 0);
     expect([map.has('a'), gone]).toEqual([false, ['a']]);
   });

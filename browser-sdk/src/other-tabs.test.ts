@@ -1,5 +1,5 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { live, openOfflineTab, openTab, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import { partitionOf } from './partition.ts';
@@ -82,6 +82,9 @@ describe('tabs of one browser', () => {
   });
 
   it('keep all that one of them has, though another one has less', async () => {
+    // So no checkpoint is due before a tab closes.
+    const halted = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    onTestFinished(() => halted.mockRestore());
     const one = await live(openTab());
     const numbers = one.getMap<number>('numbers');
     await numbers.set('a', 1).server;

@@ -50,7 +50,9 @@ class LocalStorage {
 }
 
 function offline(storage: Store): TopGunClient {
-  const client = new TopGunClient({ url: 'http://127.0.0.1:9', WebSocket, storage });
+  const laterMs = clients.length; // no page follows another one within the same millisecond
+  const now = (): number => Date.now() + laterMs;
+  const client = new TopGunClient({ url: 'http://127.0.0.1:9', WebSocket, storage, now });
   client.connection.pause();
   clients.push(client);
   return client;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { connect, peer } from '../test/support/clients.ts';
+import { connect } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 
 let said: string[];
@@ -38,8 +38,7 @@ it('the console tells of a write to a client that is closed, and so does its out
 });
 
 it('the console tells once that no node is there', async () => {
-  const { url } = peer;
-  await peer.stop();
+  const url = 'ws://127.0.0.1:9/sync';
   connect({ url });
   await until('it says so', () => said.length > 0);
   await new Promise((resolve) => setTimeout(resolve, 1_000));

@@ -108,7 +108,9 @@ describe('a page whose node is gone', () => {
     await a.page.evaluate(() => window.dispatchEvent(new Event('online')));
     await a.synced();
     const b = await newPerson();
-    expect(await b.todos()).toEqual(['before', 'while the node is down', 'after the reload']);
+    await expect
+      .poll(() => b.todos())
+      .toEqual(['before', 'while the node is down', 'after the reload']);
     expect(await b.entries('todos')).toEqual(await a.entries('todos'));
   });
 

@@ -132,14 +132,16 @@ describe('a person who is offline', () => {
 
     await a.goOnline();
     await agree(a, b);
+    const written = ['written offline', 'water all plants', 'written meanwhile'];
+    await expect.poll(() => b.todos()).toEqual(expect.arrayContaining(written));
     const texts = await b.todos();
-    for (const text of ['written offline', 'water all plants', 'written meanwhile']) {
+    for (const text of written) {
       expect(texts.filter((other) => other === text)).toHaveLength(1);
     }
     expect(texts).not.toContain('water the plants');
     await b.search('Potsdam');
-    expect(await b.cell(key, 'lng').textContent()).toBe('13.06');
-    expect(await (await a.todo('written offline')).locator('.unsynced').isVisible()).toBe(false);
+    await expect.poll(() => b.cell(key, 'lng').textContent()).toBe('13.06');
+    await (await a.todo('written offline')).locator('.unsynced').waitFor({ state: 'hidden' });
   });
 
   it('keeps what they write in the very moment before a reload', async () => {
@@ -153,8 +155,9 @@ describe('a person who is offline', () => {
     }
     await a.goOnline();
     const b = await newPerson();
-    const found = await b.todos();
-    expect(found.filter((text) => text.endsWith('and reload'))).toEqual(texts);
+    await expect
+      .poll(async () => (await b.todos()).filter((text) => text.endsWith('and reload')))
+      .toEqual(texts);
   });
 
   it('keeps their field of a city when another person changes another field', async () => {
@@ -270,7 +273,7 @@ describe('awkward text', () => {
 
     await b.page.reload();
     await b.synced();
-    expect(await b.todos()).toEqual(expect.arrayContaining(TEXTS));
+    await expect.poll(() => b.todos()).toEqual(expect.arrayContaining(TEXTS));
     await b.search('xx');
     const names = b.page.locator('#canvas .row:not([hidden]) [data-field=name]');
     await expect.poll(() => names.allTextContents()).toEqual(expect.arrayContaining(TEXTS));

@@ -146,10 +146,12 @@ describe('tabs of one browser', () => {
     const [closed, alive] = [await openPage(), await openPage()];
     // As in the background, so that it does not take over in its first second what the third one is to.
     await alive.clock.install();
-    await alive.clock.pauseAt(Date.now() + 1_000);
+    await alive.clock.pauseAt(Date.now() + 60_000);
     await writeOffline(closed, 'closed');
     await writeOffline(alive, 'alive');
     await closed.close();
+    const locks = (): Promise<LockManagerSnapshot> => alive.evaluate(() => navigator.locks.query());
+    await until('its lock is free', async () => (await locks()).held?.length === 1);
     const third = await openPage();
     await connect(third);
     await until('the closed tab’s write arrived', () => peer.operations.length > 0);
@@ -178,6 +180,7 @@ describe('tabs of one browser', () => {
         if ((await local)?.ok === false) return await server;
       }
     });
+    await other.waitForFunction(() => fixture.client?.getMap('numbers').has('0'));
     await one.evaluate(() => fixture.client?.forget());
     expect(await lost).toMatchObject({ ok: false, code: 'FORGOTTEN' });
     const left = await other.evaluate(async () => {

@@ -168,14 +168,16 @@ describe('a client whose node is killed', () => {
       const hasAll = values.size === ENTRIES + 1 && values.get('n') === 120;
       return hasAll && sets.get('k').length === 120 && counts.get('k') === 120;
     });
-    expect(watched.get('n')).toBe(120);
+    await until('who watched has the last one', () => watched.get('n') === 120);
     expect([counters.get('k'), tags.get('k').length, map.size]).toEqual([120, 120, ENTRIES + 1]);
     expect(back).toEqual([]);
 
     await node(victim).start();
     const returned = connect(victim).getMap<number>(name);
-    await until('it has what it missed', () => returned.size === map.size);
-    expect(returned.get('n')).toBe(120);
+    await until(
+      'it has what it missed',
+      () => returned.size === map.size && returned.get('n') === 120,
+    );
   }, 300_000);
 });
 

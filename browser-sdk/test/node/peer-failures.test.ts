@@ -222,8 +222,8 @@ describe('5: digests of client and server differ', () => {
     const live = connect().getMap<string>(map);
     await live.synced;
     await wire.write(PERSISTED, by('9', 'a'), by('10', 'b'), by('9', 'c'));
-    await until('all is here', () => live.has('c'));
-    expect([live.get('a'), live.get('b')]).toEqual(['9', '9']);
+    await until('all is here', () => live.has('c') && live.get('a') === '9');
+    expect(live.get('b')).toBe('9');
     expect([await read(map, 'a'), await read(map, 'b')]).toEqual(['9', '9']);
   });
 });

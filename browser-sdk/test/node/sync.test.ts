@@ -250,7 +250,8 @@ describe('the node', () => {
   it('reads an entry as absent when its time is over', async () => {
     const name = freshMap();
     const [one, two] = [connect().getMap<number>(name), connect().getMap<number>(name)];
-    await one.set('a', 1, { ttlMs: 1_500 }).server;
+    await Promise.all([one.synced, two.synced]);
+    await one.set('a', 1, { ttlMs: 3_000 }).server;
     await until('two has it', () => two.get('a') === 1);
     const gone: string[] = [];
     two.subscribe(({ changes }) => {
@@ -264,10 +265,11 @@ describe('the node', () => {
     const name = freshMap();
     const [a, b] = [connect(), connect()];
     const [one, two] = [a.getMap<number>(name), b.getMap<number>(name)];
+    await Promise.all([one.synced, two.synced]);
     const written = Date.now();
-    await one.set('a', 1, { maxIdleMs: 1_500 }).server;
+    await one.set('a', 1, { maxIdleMs: 3_000 }).server;
     await until('two has read it past its first idle time', () => {
-      return two.get('a') === 1 && Date.now() > written + 2_500;
+      return two.get('a') === 1 && Date.now() > written + 4_000;
     });
     expect(one.has('a')).toBe(true);
     await until('nobody reads it any more', () => one.size === 0 && two.size === 0);

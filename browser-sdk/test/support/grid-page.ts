@@ -116,7 +116,7 @@ export class GridPage {
       await form.locator(`[name=${field}]`).fill(text);
     }
     await this.page.getByTestId('city-save').click();
-    const row = this.page.locator('#canvas .row:has(.at)');
+    const row = this.page.locator('#canvas .row:has(.at)').filter({ hasText: city.name });
     await row.waitFor();
     return (await row.getAttribute('data-key')) ?? '';
   }
