@@ -75,7 +75,7 @@ final class Database implements AutoCloseable {
                     Reason.CORRUPT,
                     "the store lacks writes that were synced, as a log (%s/*.log) or the MANIFEST there is missing, damaged or cut short."
                                     .formatted(dir)
-                            + " To go on without them: touch " + dir.resolveSibling(RocksStore.RESTORED));
+                            + " To go on without them: cp /dev/null " + dir.resolveSibling(RocksStore.RESTORED));
         return new Database(settings, dir, RocksDB::open);
     }
 

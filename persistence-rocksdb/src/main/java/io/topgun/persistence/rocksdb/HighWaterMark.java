@@ -3,6 +3,7 @@ package io.topgun.persistence.rocksdb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -13,19 +14,20 @@ import java.nio.file.StandardOpenOption;
  */
 final class HighWaterMark implements AutoCloseable {
     /** The number, and its complement. */
-    private final ByteBuffer bytes = ByteBuffer.allocateDirect(2 * Long.BYTES);
+    private static final int BYTES = 2 * Long.BYTES;
 
+    private final ByteBuffer bytes = ByteBuffer.allocateDirect(BYTES);
     private final FileChannel file;
 
     HighWaterMark(Path file) throws IOException {
-        this.file =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        this.file = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 
-    /** 0 where there is none, or it is damaged itself. */
-    long read() throws IOException {
-        boolean isWhole = file.read(bytes.clear(), 0) == bytes.capacity();
-        return isWhole && bytes.getLong(0) == ~bytes.getLong(Long.BYTES) ? bytes.getLong(0) : 0;
+    /** 0 where the file is damaged itself, or empty; then it need not be ours to read, as one that root has touched. */
+    static long in(Path file) throws IOException {
+        if (Files.size(file) != BYTES) return 0;
+        ByteBuffer found = ByteBuffer.wrap(Files.readAllBytes(file));
+        return found.getLong(0) == ~found.getLong(Long.BYTES) ? found.getLong(0) : 0;
     }
 
     /** Sets it, also back, and syncs it. */

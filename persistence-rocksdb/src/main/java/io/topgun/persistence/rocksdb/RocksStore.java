@@ -31,7 +31,7 @@ final class RocksStore implements AutoCloseable {
 
     /**
      * A file by which an operator says that the store is an older copy: it becomes another store, as positions in the log of the first one
-     * count what the copy has not.
+     * count what the copy has not. That of a backup is the {@link HighWaterMark} of what it has to have.
      */
     static final String RESTORED = "restored";
 
@@ -108,7 +108,8 @@ final class RocksStore implements AutoCloseable {
         Path restored = opening.settings().dir().resolve(RESTORED);
         boolean isRestored = Files.exists(restored);
         Path dir = Files.createDirectories(opening.settings().dir().resolve("db"));
-        Database database = Database.open(opening.settings(), dir, isRestored ? 0 : synced.read());
+        long syncedTo = HighWaterMark.in(isRestored ? restored : restored.resolveSibling(SYNCED));
+        Database database = Database.open(opening.settings(), dir, syncedTo);
         try {
             byte[] stored = database.db().get(database.family(Column.META), Keys.STORE);
             StoreIdentity next =
@@ -187,8 +188,10 @@ final class RocksStore implements AutoCloseable {
         health().failure().ifPresent(why -> {
             throw new RocksStoreException(Reason.READ_ONLY, why);
         });
-        try {
-            Files.createFile(Files.createDirectories(copy).resolve(RESTORED));
+        long committed = read(reader -> database.db().getLatestSequenceNumber());
+        try (HighWaterMark mark =
+                new HighWaterMark(Files.createFile(Files.createDirectories(copy).resolve(RESTORED)))) {
+            mark.reset(committed);
         } catch (IOException e) {
             throw new RocksStoreException(Reason.IO, "cannot write to " + copy + ": " + e, e);
         }

@@ -101,6 +101,27 @@ class CopyTest {
         }
     }
 
+    /** A copy has no log that goes on behind it: it would pass for an earlier one, and lose its later tables. */
+    @Test
+    void shouldNotOpenACopyWhoseManifestIsCutOffUntilToldSo() throws IOException {
+        Path earlier = dir.resolve("earlier");
+        Path copy = dir.resolve("copy");
+        try (TestStore store = new TestStore(dir.resolve("store"))) {
+            TestStore.await(store.append("p", 1, "a"));
+            store.store().copyTo(earlier);
+            TestStore.await(store.append("p", 2, "b"));
+            store.store().copyTo(copy);
+        }
+        Files.write(StoreFiles.manifest(copy), Files.readAllBytes(StoreFiles.manifest(earlier)));
+        RocksStoreException refused = assertThrows(RocksStoreException.class, () -> new TestStore(copy).close());
+        assertEquals(Reason.CORRUPT, refused.reason());
+
+        Files.write(copy.resolve(RocksStore.RESTORED), new byte[0]);
+        try (TestStore store = new TestStore(copy)) {
+            assertEquals(List.of("a"), store.texts("p"));
+        }
+    }
+
     @Test
     void shouldBeAnotherStoreThanTheOneThatWasCopied() {
         Path copy = dir.resolve("copy");
