@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class LockMachine extends BaseStateMachine {
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final LongSupplier elapsedNanos;
+    private final RaftMemory memory;
     private final Map<String, CompletableFuture<Void>> waiting = new HashMap<>();
     private LockTable table = new LockTable();
     /** The time of the table when the present term began, and when that was, on the clock of this process. */
@@ -42,6 +43,7 @@ final class LockMachine extends BaseStateMachine {
 
     private long termNanos;
     private long term;
+    private LogEntryProto lastVoters = LogEntryProto.getDefaultInstance();
     private volatile boolean isPaused;
     private final AtomicBoolean hasLogFailed = new AtomicBoolean();
 
@@ -54,8 +56,9 @@ final class LockMachine extends BaseStateMachine {
     }
 
     /** With a clock that nobody sets. */
-    LockMachine(LongSupplier elapsedNanos) {
+    LockMachine(LongSupplier elapsedNanos, RaftMemory memory) {
         this.elapsedNanos = elapsedNanos;
+        this.memory = memory;
     }
 
     /** It takes nothing more then, also when there is space again, and cannot be closed. */
@@ -83,11 +86,23 @@ final class LockMachine extends BaseStateMachine {
     /** Called for the first entry of each term, too, before its leader is ready. */
     @Override
     public synchronized void notifyConfigurationChanged(long newTerm, long index, RaftConfigurationProto voters) {
+        lastVoters = LogEntryProto.newBuilder()
+                .setTerm(newTerm)
+                .setIndex(index)
+                .setConfigurationEntry(voters)
+                .build();
         if (newTerm != term) {
             term = newTerm;
             termMs = table.nowMs();
             termNanos = elapsedNanos.getAsLong();
         }
+    }
+
+    /** For the entries that are no requests. */
+    @Override
+    public void notifyTermIndexUpdated(long ofTerm, long index) {
+        memory.noteApplied(TermIndex.valueOf(ofTerm, index));
+        super.notifyTermIndexUpdated(ofTerm, index);
     }
 
     /** Completes when it is this owner's turn, as another one gave up the lock or its place; or when the time is over. */
@@ -113,7 +128,9 @@ final class LockMachine extends BaseStateMachine {
         LogEntryProto logged = transaction.getLogEntry();
         LockEntry entry =
                 LockEntry.read(logged.getStateMachineLogEntry().getLogData().toByteArray());
-        LockAnswer answer = apply(entry, TermIndex.valueOf(logged));
+        TermIndex index = TermIndex.valueOf(logged);
+        memory.noteApplied(index);
+        LockAnswer answer = apply(entry, index);
         if (answer instanceof LockAnswer.Released) {
             next(entry.request().lock()).ifPresent(next -> next.complete(null));
         }
@@ -134,6 +151,8 @@ final class LockMachine extends BaseStateMachine {
         super.initialize(server, group, raftStorage);
         storage.init(raftStorage);
         reinitialize();
+        // Before it stands, or waits for good for an entry that is gone.
+        memory.check(raftStorage, getLastAppliedTermIndex().getIndex());
     }
 
     @Override
@@ -166,6 +185,7 @@ final class LockMachine extends BaseStateMachine {
 
     @Override
     public synchronized long takeSnapshot() throws IOException {
+        memory.keepVoters(lastVoters);
         TermIndex last = getLastAppliedTermIndex();
         File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
         CborWriter bytes = new CborWriter();

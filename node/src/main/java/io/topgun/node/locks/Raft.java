@@ -58,9 +58,9 @@ final class Raft implements AutoCloseable {
     private final Unflushed unflushed = new Unflushed();
     private volatile boolean isToBeginAgain;
 
-    private Raft(RaftServer server, Standing group, LockMachine machine, TimeDuration changeWithin) {
+    private Raft(RaftServer server, Standing group, LockMachine machine, RaftMemory memory, TimeDuration changeWithin) {
         this.server = server;
-        this.answers = new RaftAnswers(server);
+        this.answers = new RaftAnswers(server, memory);
         this.group = group;
         this.machine = machine;
         this.changeWithin = changeWithin;
@@ -77,19 +77,21 @@ final class Raft implements AutoCloseable {
 
     static Raft start(Path dir, long storeId, Standing group, RaftPost.Peers peers, RaftPace pace) throws IOException {
         Path own = group.in(dir);
-        LockMachine machine = new LockMachine(pace.elapsedNanos());
-        // Others learn from those who vote who does.
-        List<RaftPeer> voters = group.founders().contains(storeId) ? peers(group.founders()) : List.of();
-        boolean isKnown = Files.exists(own.resolve(group.id().toString()));
+        RaftMemory memory = new RaftMemory(own, group.id());
+        memory.mend(peerId(storeId));
+        LockMachine machine = new LockMachine(pace.elapsedNanos(), memory);
+        // Others learn from those who vote who does. So does a founder whose log may no longer tell of each change.
+        boolean isFounding = group.founders().contains(storeId) && !memory.hasSnapshot();
+        List<RaftPeer> voters = isFounding ? peers(group.founders()) : List.of();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(peerId(storeId))
                 .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(group.id()), voters))
-                .setOption(isKnown ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
+                .setOption(memory.isNew() ? RaftStorage.StartupOption.FORMAT : RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setProperties(pace.properties(own))
-                .setParameters(RaftPost.with(peers))
+                .setParameters(RaftPost.with(memory.guarding(peers)))
                 .build();
-        Raft raft = new Raft(server, group, machine, pace.election(10));
+        Raft raft = new Raft(server, group, machine, memory, pace.election(10));
         try {
             server.start();
             RaftLog log = raft.division().getRaftLog();

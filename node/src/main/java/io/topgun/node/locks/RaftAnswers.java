@@ -38,6 +38,7 @@ final class RaftAnswers {
     private static final long NO_TERM = -1;
 
     private final RaftServer server;
+    private final RaftMemory memory;
     private final Semaphore answering = new Semaphore(ANSWERING_MAX);
     private volatile long wokenTerm = NO_TERM;
     private Chunk expected = new Chunk("", 0);
@@ -45,8 +46,9 @@ final class RaftAnswers {
     /** A part of a snapshot, as one attempt to send it numbers them. */
     private record Chunk(String attempt, int index) {}
 
-    RaftAnswers(RaftServer server) {
+    RaftAnswers(RaftServer server, RaftMemory memory) {
         this.server = server;
+        this.memory = memory;
     }
 
     byte[] to(RaftPost.Kind kind, byte[] request) throws IOException {
@@ -76,7 +78,9 @@ final class RaftAnswers {
         if (isOfVoter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
             wake(division.getInfo(), head);
         }
-        return server.requestVote(request);
+        RequestVoteReplyProto reply = server.requestVote(request);
+        memory.keepTerm(reply.getTerm());
+        return reply;
     }
 
     /**
@@ -111,6 +115,7 @@ final class RaftAnswers {
         if (reply.getResult() != AppendResult.NOT_LEADER) {
             wokenTerm = NO_TERM;
         }
+        memory.keepTerm(request.getLeaderTerm()); // the reply may have the one before
         return reply;
     }
 
@@ -122,7 +127,9 @@ final class RaftAnswers {
             // Ratis refuses it too, but takes itself for busy with it from then on, and does not stand.
             throw new IOException("Out of order: " + chunk);
         }
-        InstallSnapshotReplyProto reply = server.installSnapshot(withLastingVoters(request, division));
+        InstallSnapshotRequestProto mended = withLastingVoters(request, division);
+        memory.keepVoters(mended.getLastRaftConfigurationLogEntryProto());
+        InstallSnapshotReplyProto reply = server.installSnapshot(mended);
         if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
             return reply;
         }
@@ -130,6 +137,7 @@ final class RaftAnswers {
         if (sent.getDone()) {
             syncSnapshot(division);
         }
+        memory.keepTerm(request.getLeaderTerm());
         return reply;
     }
 

@@ -31,7 +31,7 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
     private static final TimeDuration STAND_AGAIN = TimeDuration.valueOf(3, TimeUnit.SECONDS);
 
     /** A remote message has to hold it. */
-    private static final SizeInBytes MESSAGE = SizeInBytes.valueOf("64KB");
+    static final SizeInBytes MESSAGE = SizeInBytes.valueOf("64KB");
 
     /** A second without a word of the leader: a pause of a JVM is no reason to elect another one. */
     static final RaftPace USUAL = new RaftPace(System::nanoTime, 1_000, 20_000);

@@ -6,16 +6,18 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LockMachineTest {
     @Test
-    void shouldSaySoOnceWhenItsLogFailsAgainAndAgain() {
+    void shouldSaySoOnceWhenItsLogFailsAgainAndAgain(@TempDir Path dir) throws IOException {
         Logger logger = (Logger) LockMachine.LOG;
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
-        LockMachine machine = new LockMachine(() -> 0);
+        LockMachine machine = new LockMachine(() -> 0, new RaftMemory(dir, RaftServers.GROUP));
 
         machine.notifyLogFailed(new IOException("full"), null);
         machine.notifyLogFailed(new IOException("still full"), null);
@@ -25,8 +27,8 @@ class LockMachineTest {
     }
 
     @Test
-    void shouldKeepNothingOfAnOwnerWhoNeedNotWaitAfterAll() {
-        LockMachine machine = new LockMachine(() -> 0);
+    void shouldKeepNothingOfAnOwnerWhoNeedNotWaitAfterAll(@TempDir Path dir) throws IOException {
+        LockMachine machine = new LockMachine(() -> 0, new RaftMemory(dir, RaftServers.GROUP));
         var next = machine.whenNext("owner", 60_000);
         assertEquals(1, machine.waiting());
         next.complete(null);
