@@ -160,15 +160,16 @@ final class Grid implements AutoCloseable {
         }
     }
 
-    /** Whether some node knows of so many that decide about locks. */
+    /** Whether so many nodes know of as many that decide about locks: one that cannot read its log is still counted by the others. */
     boolean haveVoters(int wanted) throws InterruptedException {
+        int knowing = 0;
         for (Victim node : nodes) {
             Matcher voters = VOTERS.matcher(get(node, "/metrics").orElse(""));
             if (voters.find() && Integer.parseInt(voters.group(1)) >= wanted) {
-                return true;
+                knowing++;
             }
         }
-        return false;
+        return knowing >= wanted;
     }
 
     /** The least number of replicas that a partition has live, by what all nodes say now; empty if none tells. */

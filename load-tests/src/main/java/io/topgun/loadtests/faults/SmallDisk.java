@@ -39,12 +39,16 @@ final class SmallDisk {
         return directory.resolve("ballast");
     }
 
-    /** Takes what is left. */
+    /** Takes what is left, to the last page: small files are not to be written either. */
     void fill() throws IOException {
         try (OutputStream out = Files.newOutputStream(ballast())) {
             byte[] block = new byte[1 << 16];
-            while (directory.toFile().getUsableSpace() > block.length) {
+            while (directory.toFile().getUsableSpace() > 0) {
                 out.write(block);
+            }
+        } catch (IOException e) {
+            if (!Files.exists(ballast())) {
+                throw e; // else it is the last block, which did not fit
             }
         }
     }
