@@ -227,7 +227,10 @@ final class Group {
     int votersThere() {
         try {
             Optional<Raft> raft = seat.raft();
-            Set<Long> voters = raft.isPresent() ? raft.get().voters() : Set.of();
+            boolean takesPart = raft.isPresent()
+                    && raft.get().isAlive()
+                    && !raft.get().machine().hasLogFailed();
+            Set<Long> voters = takesPart ? raft.get().voters() : Set.of();
             return (int) directory.view().nodes().stream()
                     .filter(node -> node.isReachable() && voters.contains(node.storeId()))
                     .count();

@@ -69,6 +69,10 @@ final class LockMachine extends BaseStateMachine {
         }
     }
 
+    boolean hasLogFailed() {
+        return hasLogFailed.get();
+    }
+
     /** Whether nobody has asked for a lock yet. */
     synchronized boolean isNew() {
         return table.nowMs() == 0;

@@ -74,7 +74,7 @@ public final class Locks {
         group.watch();
     }
 
-    /** How many of the nodes that decide are there, as far as this one knows; 0 if it does not know who decides. */
+    /** How many of the nodes that decide are there, as far as this one knows; 0 if it has no part in that itself. */
     public int votersThere() {
         return group.votersThere();
     }

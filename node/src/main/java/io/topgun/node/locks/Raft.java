@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -89,7 +90,7 @@ final class Raft implements AutoCloseable {
                 .setOption(memory.isNew() ? RaftStorage.StartupOption.FORMAT : RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setProperties(pace.properties(own))
-                .setParameters(RaftPost.with(memory.guarding(peers)))
+                .setParameters(RaftPost.with(guarded(peers, machine, memory)))
                 .build();
         Raft raft = new Raft(server, group, machine, memory, pace.election(10));
         try {
@@ -106,6 +107,19 @@ final class Raft implements AutoCloseable {
             throw e;
         }
         return start(dir, storeId, group, peers, pace);
+    }
+
+    /** The others, who hear of a candidacy only once its term is kept, and of none that could not write as a leader. */
+    private static RaftPost.Peers guarded(RaftPost.Peers peers, LockMachine machine, RaftMemory memory) {
+        return (peer, kind, request) -> {
+            if (kind == RaftPost.Kind.VOTE) {
+                if (machine.hasLogFailed()) {
+                    throw new IOException("The log of locks cannot be written");
+                }
+                memory.keepTerm(RequestVoteRequestProto.parseFrom(request).getCandidateTerm());
+            }
+            return peers.ask(peer, kind, request);
+        };
     }
 
     /** Killed just as it got a snapshot, it has a log that ends before that. Ratis would go on in the same file, and never read it again. */
@@ -280,7 +294,8 @@ final class Raft implements AutoCloseable {
     void giveWayIfStuck() throws IOException {
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         RaftLog log = division().getRaftLog();
-        if (isLeader() && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex(), nowMs) && voters().size() > 2) {
+        boolean isElected = division().getInfo().isLeader(); // not ready while its first entry waits
+        if (isElected && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex(), nowMs) && voters().size() > 2) {
             LOG.warn("Others are to decide about locks: the disk does not answer in time");
             stepDown();
         }

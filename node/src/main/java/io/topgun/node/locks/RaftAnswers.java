@@ -137,6 +137,7 @@ final class RaftAnswers {
         if (sent.getDone()) {
             syncSnapshot(division);
         }
+        memory.keepVoters(mended.getLastRaftConfigurationLogEntryProto()); // Ratis has written them again, or tried to
         memory.keepTerm(request.getLeaderTerm());
         return reply;
     }

@@ -18,7 +18,6 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
@@ -118,6 +117,7 @@ final class RaftMemory {
     void check(RaftStorage storage, long snapshotIndex) throws IOException {
         LongSummaryStatistics behind = new LongSummaryStatistics();
         for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
+            WholeFile.sync(segment.getPath()); // Ratis takes all that it finds for synced, and acknowledges it
             File file = segment.getPath().toFile();
             LogSegment.readSegmentFile(file, segment.getStartEnd(), RaftPace.MESSAGE, EXCEPTION, null, entry -> {
                 if (entry.getIndex() > snapshotIndex) {
@@ -129,16 +129,6 @@ final class RaftMemory {
         if (endWithoutGap < Math.max(behind.getMax(), applied)) {
             throw new IOException(ofRatis + " lacks what was decided: a file is missing, damaged or cut short");
         }
-    }
-
-    /** The others, who hear of a candidacy only once its term is kept. */
-    RaftPost.Peers guarding(RaftPost.Peers peers) {
-        return (peer, kind, request) -> {
-            if (kind == RaftPost.Kind.VOTE) {
-                keepTerm(RequestVoteRequestProto.parseFrom(request).getCandidateTerm());
-            }
-            return peers.ask(peer, kind, request);
-        };
     }
 
     /** To be called before anybody hears of what was done in a term; waits for the disk only if that is a new one. */

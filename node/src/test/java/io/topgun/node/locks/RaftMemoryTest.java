@@ -23,10 +23,6 @@ import org.junit.jupiter.api.Test;
 
 /** The files of a voter as a full disk, a power cut or a person may leave them: it keeps its word, or has no part. */
 class RaftMemoryTest extends RaftServers {
-    private Path file(long store, String name) {
-        return disk(store).resolve(GROUP + "/" + GROUP + "/" + name);
-    }
-
     private void remove(long store, String dir, String glob) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(file(store, dir), glob)) {
             for (Path file : files) {

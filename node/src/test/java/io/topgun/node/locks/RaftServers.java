@@ -54,6 +54,11 @@ abstract class RaftServers {
         return dir.resolve("" + store);
     }
 
+    /** One of those that Ratis keeps. */
+    Path file(long store, String name) {
+        return disk(store).resolve(GROUP + "/" + GROUP + "/" + name);
+    }
+
     Raft server(long store) {
         return Objects.requireNonNull(running.get(store));
     }

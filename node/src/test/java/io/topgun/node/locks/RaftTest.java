@@ -59,6 +59,24 @@ class RaftTest extends RaftServers {
         assertEquals(fence, acquire("a", "ada"));
     }
 
+    /** As on a disk that has room for its vote, and none for another file of the log. */
+    @Test
+    void shouldHaveOthersLeadWhenItCannotWriteTheFirstEntryOfItsTerm() throws Exception {
+        mute.addAll(voters);
+        startAll();
+        Files.createSymbolicLink(file(1, "current/log_inprogress_0"), Path.of("nowhere/log"));
+        mute.remove(1L);
+        await().atMost(PATIENCE).until(() -> server(1).machine().hasLogFailed());
+        mute.clear();
+
+        await().atMost(PATIENCE).until(() -> {
+            server(1).giveWayIfStuck();
+            return leaderNow().isPresent();
+        });
+
+        acquire("a", "ada");
+    }
+
     /** The first leader loses its disk while only one of the others has what was decided. */
     @Test
     void shouldCountTheVoteOfOneThatWasNotSentAnythingYet() throws Exception {
