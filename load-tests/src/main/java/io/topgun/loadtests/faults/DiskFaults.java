@@ -73,12 +73,20 @@ final class DiskFaults {
     void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {
         BadSyncs errors = BadSyncs.failing(node.pid());
         try {
-            operator.awaitTrouble(node, step);
+            awaitTrouble(node, step);
         } finally {
             errors.end();
         }
         operator.kill(node);
         operator.start(node, step);
+    }
+
+    /** The others give locks meanwhile, and not only once it is killed. */
+    private void awaitTrouble(Victim node, Schedule.Step step) throws InterruptedException {
+        operator.awaitTrouble(node, step);
+        if (clients.wantLocks() && step.churn() == Schedule.Churn.NONE) {
+            clients.awaitLock();
+        }
     }
 
     void hang(Victim node) throws IOException, InterruptedException {
@@ -109,7 +117,7 @@ final class DiskFaults {
             clients.awaitAcknowledgements(1);
             scaling.beginChurn(step);
             disk.fill();
-            operator.awaitTrouble(node, step);
+            awaitTrouble(node, step);
             // One that is alone would have its clients compare what was away for a moment, which its checks take for a
             // fault.
             if (!grid.isOne() && step.holdMs() % 2 == 0) {
