@@ -47,6 +47,8 @@ public final class Vacancies {
     private volatile Awaited awaited = Awaited.NOBODY;
 
     private List<NodeInfo> before = List.of();
+    /** Until then it would take itself for alone: the slots of the others for free, and those that they keep for missing. */
+    private boolean hasHeardOfAll;
     /** Whether some partition is live nowhere, and since when. */
     private boolean isBroken = true;
 
@@ -117,6 +119,7 @@ public final class Vacancies {
         isBroken = !view.isWhole();
         brokenMs = isBroken ? brokenMs : nowMs;
         before = view.nodes();
+        hasHeardOfAll |= view.isComplete();
         // Who is not a member yet sees nobody.
         awaited = isBroken && view.isComplete() ? holders.awaited(view, leftMs(view, nowMs)) : Awaited.NOBODY;
     }
@@ -151,6 +154,9 @@ public final class Vacancies {
      * @param openTo the nodes that take slots of a partition
      */
     List<Slot> missing(ClusterView view, IntFunction<Predicate<NodeInfo>> openTo, Slots slots) {
+        if (!hasHeardOfAll) {
+            return List.of();
+        }
         List<NodeInfo> staying =
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         List<Slot> missing = new ArrayList<>();

@@ -26,6 +26,7 @@ abstract class SeenNodes {
     final Map<Integer, NodeInfo> nodes = new TreeMap<>();
     final Map<Integer, Integer> slots = new TreeMap<>();
     long nowMs;
+    boolean haveAllTold = true;
 
     static Replicas all(ReplicaState state) {
         return new Replicas(String.valueOf(state.letter()).repeat(Partitions.COUNT));
@@ -79,7 +80,7 @@ abstract class SeenNodes {
     }
 
     ClusterView view() {
-        return new ClusterView(nodes.values().iterator().next().id(), List.copyOf(nodes.values()));
+        return new ClusterView(nodes.values().iterator().next().id(), List.copyOf(nodes.values()), haveAllTold);
     }
 
     Set<Integer> missing() {

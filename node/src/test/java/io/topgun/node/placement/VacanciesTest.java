@@ -56,6 +56,27 @@ class VacanciesTest extends SeenNodes {
         assertEquals(Set.of(0), missing());
     }
 
+    /** It would ask for a number that another node has, and for the right one only when its patience is over. */
+    @Test
+    void shouldStartNothingUntilItHasHeardOfTheOthers() {
+        node(1, 2, false, ReplicaState.STORED, -1);
+        haveAllTold = false;
+        assertEquals(Set.of(), missing());
+        live(2, 0);
+        live(3, 1);
+        haveAllTold = true;
+        assertEquals(Set.of(2), missing());
+    }
+
+    @Test
+    void shouldGoOnWhenOneMoreHasJoinedAndSaysNothing() {
+        live(1, 0);
+        missing();
+        empty(2);
+        haveAllTold = false;
+        assertEquals(Set.of(1), missing());
+    }
+
     @Test
     void shouldGoOnMissingTheSameSlotWhenNoNodeHasSaidWhatItHas() {
         live(1, 1);
