@@ -39,7 +39,12 @@ public record ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete,
     }
 
     public Optional<NodeInfo> node(NodeId id) {
-        return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+        for (NodeInfo node : nodes) { // no stream: it is asked for each partition whenever a replica comes or goes
+            if (node.id().equals(id)) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Another node that runs with the same store as this one, of which either is a copy then. */

@@ -24,22 +24,24 @@ public final class Sources {
         if (isHere) {
             return Optional.of(view.self());
         }
-        List<NodeInfo> live = ranked(view, partition, state -> state == ReplicaState.LIVE);
-        return live.stream()
-                .filter(node -> !node.isLeaving()
-                        && node.fault().isEmpty() // or nothing that changes might come from there
-                        && current.filter(node.id()::equals).isPresent())
-                .findFirst()
-                .or(() -> live.stream().findFirst())
+        return current.flatMap(view::node)
+                .filter(node -> isLive(view, node, partition)
+                        && !node.isLeaving()
+                        && node.fault().isEmpty()) // or nothing that changes might come from there
+                .or(() -> ranked(view, partition, ReplicaState.LIVE::equals).stream()
+                        .findFirst())
                 .map(NodeInfo::id);
     }
 
     /** Whether another node can be reached and its replica of a partition can be read. */
     static boolean isLive(ClusterView view, NodeId node, int partition) {
-        return !node.equals(view.self())
-                && view.node(node)
-                        .filter(info -> info.isReachable() && info.replicas().of(partition) == ReplicaState.LIVE)
-                        .isPresent();
+        return view.node(node).filter(info -> isLive(view, info, partition)).isPresent();
+    }
+
+    private static boolean isLive(ClusterView view, NodeInfo node, int partition) {
+        return !node.id().equals(view.self())
+                && node.isReachable()
+                && node.replicas().of(partition) == ReplicaState.LIVE;
     }
 
     /** The other nodes whose replica of a partition takes operations, in the order in which to try them. */
@@ -58,6 +60,9 @@ public final class Sources {
                     && wanted.test(node.replicas().of(partition))) {
                 nodes.add(node);
             }
+        }
+        if (nodes.size() < 2) {
+            return nodes; // as for most partitions while a cluster starts, each time that a replica comes
         }
         nodes.sort(Comparator.comparing(NodeInfo::isLeaving)
                 .thenComparing(node -> !node.fault().isEmpty())
