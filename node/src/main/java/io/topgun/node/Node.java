@@ -156,6 +156,7 @@ final class Node {
     }
 
     private CompletionStage<Started> run(NodeSettings settings) {
+        var found = CompletableFuture.supplyAsync(() -> StoredPartitions.find(store), blocking());
         NodeMetrics.bind(registry, replicas, clock, store, directory);
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
@@ -198,8 +199,7 @@ final class Node {
         // The port first: a node that cannot listen should say so before it recovers anything.
         return new HttpServer(sync, routes, settings.connectionsMax())
                 .bind(system, settings.httpHost(), settings.httpPort())
-                .thenCompose(address -> StoredPartitions.find(system)
-                        .thenCompose(stored -> {
+                .thenCompose(address -> found.thenCompose(stored -> {
                             StoredPartitions.logIfNew(store, storeDir, stored);
                             directory.tell(settings.url(address.getPort()), stored);
                             startReplicas(settings, peers, hub);

@@ -4,7 +4,6 @@ import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.files.TextFile;
 import io.topgun.persistence.rocksdb.RocksPersistence;
-import io.topgun.persistence.rocksdb.RocksReadJournal;
 import io.topgun.persistence.rocksdb.RocksStoreException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,11 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.persistence.query.PersistenceQuery;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,33 +20,26 @@ import org.slf4j.LoggerFactory;
 public final class StoredPartitions {
     private static final Logger LOG = LoggerFactory.getLogger(StoredPartitions.class);
     private static final String ID_PREFIX = "partition-";
-    private static final int READS = 8;
 
     private StoredPartitions() {}
 
-    private record Stored(int partition, ReplicaState state) {}
+    /** All of which it has or had something; not on the thread of an actor. */
+    public static Map<Integer, ReplicaState> find(RocksPersistence store) {
+        Map<Integer, ReplicaState> states = new HashMap<>();
+        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            if (store.highestSequenceNr(id(partition)) > 0) {
+                states.put(partition, state(store, id(partition)));
+            }
+        }
+        return states;
+    }
 
-    /** All of which it has something. */
-    public static CompletionStage<Map<Integer, ReplicaState>> find(ActorSystem<?> system) {
-        RocksReadJournal journal =
-                PersistenceQuery.get(system).getReadJournalFor(RocksReadJournal.class, RocksReadJournal.IDENTIFIER);
-        RocksPersistence store = RocksPersistence.get(system);
-        return journal.currentPersistenceIds()
-                .flatMapMerge(
-                        READS,
-                        id -> journal.currentLastEvent(id)
-                                .map(last -> last.event().equals(new Event.HandedOver(store.storeId()))
-                                        ? ReplicaState.HANDED_OVER
-                                        : ReplicaState.STORED)
-                                .orElse(Source.lazyCompletionStage(() -> store.isClear(id))
-                                        .map(isClear -> isClear ? ReplicaState.ABSENT : ReplicaState.STORED))
-                                .map(state -> new Stored(partition(id), state)))
-                .runWith(Sink.<Stored>seq(), system)
-                .thenApply(all -> {
-                    Map<Integer, ReplicaState> states = new HashMap<>();
-                    all.forEach(one -> states.put(one.partition(), one.state()));
-                    return states;
-                });
+    private static ReplicaState state(RocksPersistence store, String id) {
+        return store.lastEvent(id)
+                .map(last -> last.equals(new Event.HandedOver(store.storeId()))
+                        ? ReplicaState.HANDED_OVER
+                        : ReplicaState.STORED)
+                .orElseGet(() -> store.isClear(id) ? ReplicaState.ABSENT : ReplicaState.STORED);
     }
 
     /** Logs that a store is empty or another one now: who has mistyped the directory is not to learn that from the users. */
@@ -105,10 +93,6 @@ public final class StoredPartitions {
     /** The persistence id of the replicas of a partition. */
     static String id(int partition) {
         return ID_PREFIX + partition;
-    }
-
-    private static int partition(String id) {
-        return Integer.parseInt(id.substring(ID_PREFIX.length()));
     }
 
     /**

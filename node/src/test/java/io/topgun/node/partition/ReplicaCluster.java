@@ -122,9 +122,7 @@ final class ReplicaCluster implements AutoCloseable {
 
         /** What a node would find that starts with the disk as it is. */
         ReplicaState stored() {
-            return StoredPartitions.find(running().kit.system())
-                    .toCompletableFuture()
-                    .join()
+            return StoredPartitions.find(RocksPersistence.get(running().kit.system()))
                     .getOrDefault(PARTITION, ReplicaState.ABSENT);
         }
 

@@ -9,7 +9,6 @@ import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.journal.EventAdapters;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.stream.javadsl.Source;
-import scala.jdk.javaapi.FutureConverters;
 
 /** The queries behind both read journals, each a source that can be run many times. */
 final class Queries {
@@ -33,13 +32,6 @@ final class Queries {
         Optional<PagesStage.WakeUp> wakeUp =
                 live ? Optional.of(wake -> log.listeners().onAppend(persistenceId, wake)) : Optional.empty();
         return Source.fromGraph(new PagesStage<>(reads, new EventsCursor(query, from, to, live), wakeUp));
-    }
-
-    Source<EventEnvelope, NotUsed> lastEvent(String persistenceId) {
-        return Source.lazyCompletionStage(
-                        () -> FutureConverters.asJava(reads.read(() -> log.highestSequenceNr(persistenceId))))
-                .flatMapConcat(highest -> events(persistenceId, highest, highest, false))
-                .mapMaterializedValue(later -> NotUsed.getInstance());
     }
 
     Source<String, NotUsed> currentIds() {

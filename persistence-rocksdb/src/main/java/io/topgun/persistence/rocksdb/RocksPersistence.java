@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
@@ -16,7 +15,6 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
-import scala.jdk.javaapi.FutureConverters;
 
 /**
  * The store of an actor system: {@link #get} opens it, the end of the system closes it.
@@ -76,6 +74,14 @@ public final class RocksPersistence implements Extension {
         return events.highestSequenceNr(persistenceId);
     }
 
+    /** The last event of an id as it was stored, unless it has been deleted. It reads the disk: not for the thread of an actor. */
+    public Optional<Object> lastEvent(String persistenceId) {
+        long highest = highestSequenceNr(persistenceId);
+        List<Object> found = new ArrayList<>(1);
+        events.scan(persistenceId, highest, highest, (event, bytes) -> found.add(event.payload()));
+        return found.stream().findFirst();
+    }
+
     /** Whether writes are taken, and why not, as of the last commit or of a look about once a second; does not wait for the disk, so a readiness probe may ask. */
     public StoreHealth health() {
         return store.health();
@@ -114,10 +120,10 @@ public final class RocksPersistence implements Extension {
         store.submit(new Clear(events.sequenceNrs(), snapshots.headers(), persistenceId, now, header, ended -> {}));
     }
 
-    /** Whether an id has no events, no snapshots and no rows: it was cleared, or has never been. */
-    public CompletionStage<Boolean> isClear(String persistenceId) {
+    /** Whether an id has no events, no snapshots and no rows: it was cleared, or has never been. It reads the disk, too. */
+    public boolean isClear(String persistenceId) {
         byte[] prefix = Keys.prefix(persistenceId);
-        return FutureConverters.asJava(reads.read(() -> store.read(reader -> {
+        return store.read(reader -> {
             List<byte[]> found = new ArrayList<>();
             for (Column column : Clear.CONTENT) {
                 reader.scan(column, prefix, Keys.behind(prefix), (key, value) -> {
@@ -126,7 +132,7 @@ public final class RocksPersistence implements Extension {
                 });
             }
             return found.isEmpty();
-        })));
+        });
     }
 
     EventLog events() {

@@ -37,11 +37,6 @@ public final class RocksReadJournal
         return queries.events(persistenceId, from, to, false);
     }
 
-    /** The last event of an id, if it has not been deleted. */
-    public Source<EventEnvelope, NotUsed> currentLastEvent(String persistenceId) {
-        return queries.lastEvent(persistenceId);
-    }
-
     /** The events there are and the new ones as they come; ends behind the last number asked for. */
     @Override
     public Source<EventEnvelope, NotUsed> eventsByPersistenceId(String persistenceId, long from, long to) {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +29,7 @@ class ClearTest {
     }
 
     private static boolean isClear(TestSystem system, String id) {
-        return system.persistence().isClear(id).toCompletableFuture().join();
+        return system.persistence().isClear(id);
     }
 
     private static void assertIsClear(TestSystem system) {
@@ -64,6 +65,20 @@ class ClearTest {
             assertEquals(
                     Map.of("b", "2"),
                     map(new SnapshotProbe(again, "p").load().orElseThrow().snapshot()));
+        }
+    }
+
+    @Test
+    void shouldGiveTheLastEventUnlessItIsDeleted() {
+        try (TestSystem system = new TestSystem(dir)) {
+            JournalProbe journal = new JournalProbe(system, "p");
+            assertEquals(Optional.empty(), system.persistence().lastEvent("p"));
+            journal.writeTexts(1, 3);
+            assertEquals(
+                    Optional.of(journal.replay().events().getLast().payload()),
+                    system.persistence().lastEvent("p"));
+            journal.deleteTo(Long.MAX_VALUE);
+            assertEquals(Optional.empty(), system.persistence().lastEvent("p"));
         }
     }
 

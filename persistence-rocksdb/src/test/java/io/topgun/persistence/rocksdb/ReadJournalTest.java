@@ -190,16 +190,6 @@ class ReadJournalTest {
     }
 
     @Test
-    void shouldGiveTheLastEventUnlessItIsDeleted() throws Exception {
-        assertEquals(List.of(), all(queries.currentLastEvent(id)));
-        journal.writeTexts(1, 3);
-        List<EventEnvelope> last = all(queries.currentLastEvent(id));
-        assertEquals(List.of(3L), last.stream().map(EventEnvelope::sequenceNr).toList());
-        journal.deleteTo(MAX);
-        assertEquals(List.of(), all(queries.currentLastEvent(id)));
-    }
-
-    @Test
     void shouldGiveTheCurrentIds() throws Exception {
         Set<String> ids = writeManyIds("c");
         journal.writeTexts(1, 1);
