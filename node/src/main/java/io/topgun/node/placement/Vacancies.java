@@ -47,7 +47,7 @@ public final class Vacancies {
     private volatile Awaited awaited = Awaited.NOBODY;
 
     private List<NodeInfo> before = List.of();
-    /** Until then it would take itself for alone: the slots of the others for free, and those that they keep for missing. */
+    /** Whether its view has ever been complete. Before, it may take itself for alone, and the numbers of others' slots for free. */
     private boolean hasHeardOfAll;
     /** Whether some partition is live nowhere, and since when. */
     private boolean isBroken = true;

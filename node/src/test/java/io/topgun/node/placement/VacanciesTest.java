@@ -69,7 +69,7 @@ class VacanciesTest extends SeenNodes {
     }
 
     @Test
-    void shouldGoOnWhenOneMoreHasJoinedAndSaysNothing() {
+    void shouldGoOnWhenALaterMemberHasNotToldOfItself() {
         live(1, 0);
         missing();
         empty(2);

@@ -16,7 +16,7 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left of an id that was cleared. */
+/** What is left of an id that was cleared, and how that is told from one that has events. */
 class ClearTest {
     @TempDir
     Path dir;
