@@ -199,16 +199,18 @@ final class Node {
         // The port first: a node that cannot listen should say so before it recovers anything.
         return new HttpServer(sync, routes, settings.connectionsMax())
                 .bind(system, settings.httpHost(), settings.httpPort())
-                .thenCompose(address -> found.thenCompose(stored -> {
-                            StoredPartitions.logIfNew(store, storeDir, stored);
-                            directory.tell(settings.url(address.getPort()), stored);
-                            startReplicas(settings, peers, hub);
-                            join(settings.cluster(), stored.isEmpty());
-                            return readiness.whenSettled().thenCompose(settled -> {
-                                refuseTwin();
-                                return startLocks().thenCompose(started -> sources.whenWhole());
-                            });
-                        })
+                .thenCompose(address -> found.thenComposeAsync(
+                                stored -> {
+                                    StoredPartitions.logIfNew(store, storeDir, stored);
+                                    directory.tell(settings.url(address.getPort()), stored);
+                                    startReplicas(settings, peers, hub);
+                                    join(settings.cluster(), stored.isEmpty());
+                                    return readiness.whenSettled().thenCompose(settled -> {
+                                        refuseTwin();
+                                        return startLocks().thenCompose(started -> sources.whenWhole());
+                                    });
+                                },
+                                blocking()) // joining reads a file, and looks up names
                         .thenApply(settled -> new Started(address, membership, whyNoWrites())));
     }
 
