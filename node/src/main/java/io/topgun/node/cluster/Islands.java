@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
@@ -25,11 +27,15 @@ import org.apache.pekko.cluster.typed.Down;
 /**
  * Brings together what belongs together: halves that are cut off from each other both go on, a node that is started again where it reaches
  * nobody begins a cluster of its own, and two clusters do not find each other by themselves. So each node calls on those that it knew and
- * that are not members or do not answer. Where two clusters meet, the nodes of the smaller one end, to be started again and join the other.
+ * that are not members or do not answer, and on its neighbours. Where two clusters meet, the nodes of the smaller one end, to be started
+ * again and join the other.
  */
 public final class Islands extends AbstractBehavior<Islands.Command> {
     /** Several times while a new node listens for it, {@link Joining#LISTEN}. */
     private static final Duration EVERY = Duration.ofSeconds(1);
+
+    /** So many call on each member, as some may have failed with it. */
+    private static final int NEIGHBOURS = 3;
 
     /** How long two clusters must have seen each other: a node that just joined is not known to all at once. */
     private static final long CONFIRMED_MS = 4_000;
@@ -99,7 +105,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
 
     private Behavior<Command> onCommand(Command command) {
         switch (command) {
-            case Tick tick -> callOnStrangers();
+            case Tick tick -> call();
             case Seen seen -> onView(seen.view());
             case Sighting sighting -> onSighting(sighting);
         }
@@ -120,12 +126,24 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
         return view.nodes().stream().map(NodeInfo::id).toList();
     }
 
-    private void callOnStrangers() {
+    private void call() {
         long nowMs = NodeClock.awakeMs();
         contacts.values().removeIf(contact -> nowMs - contact.lastMs() > FORGOTTEN_MS);
         if (isMember()) {
-            known.missing(view).forEach(address -> tell(address, false));
+            Stream.concat(known.missing(view).stream(), neighbours(view.self(), members()))
+                    .distinct()
+                    .forEach(address -> tell(address, false));
         }
+    }
+
+    /**
+     * The addresses of the members that follow one in the ring of all. A node with an empty disk may have taken the place of one of them,
+     * and be done listening before that one is missed: the failure detector takes the longer, the more unevenly heartbeats have come.
+     */
+    static Stream<String> neighbours(NodeId self, List<NodeId> members) {
+        int own = members.indexOf(self);
+        return IntStream.rangeClosed(1, Math.min(NEIGHBOURS, members.size() - 1))
+                .mapToObj(step -> members.get((own + step) % members.size()).address());
     }
 
     /**

@@ -110,6 +110,18 @@ class IslandsTest {
     }
 
     @Test
+    void shouldCallOnTheNextThreeMembersAndNeverOnItself() {
+        List<NodeId> five = List.of(node(1), node(2), node(3), node(4), node(5));
+        assertEquals(
+                List.of(node(5).address(), node(1).address(), node(2).address()),
+                Islands.neighbours(node(4), five).toList());
+        assertEquals(
+                List.of(node(1).address()),
+                Islands.neighbours(node(2), five.subList(0, 2)).toList());
+        assertEquals(List.of(), Islands.neighbours(node(1), List.of(node(1))).toList());
+    }
+
+    @Test
     void shouldEndTheNodesOfTheSmallerClusterWhenItMeetsTheGreater() {
         ActorSystem<Object> first = start(2);
         ActorSystem<Object> second = start(3);
@@ -159,14 +171,16 @@ class IslandsTest {
         assertEquals(Set.of(address(first), address(second)), greater);
     }
 
-    /** It comes at once, while they still take the one that was at its address for a member. */
+    /** It comes at once, and they are slow to miss the one that was at its address, as after heartbeats that came unevenly. */
     @Test
     void shouldCallANodeThatHasLostItsDiskBeforeItBeginsACluster(@TempDir Path disk) {
-        ActorSystem<Object> first = start(2);
+        String slow = "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1 minute";
+        ActorSystem<Object> first = system(2, 0, slow);
+        ActorSystem<Object> second = system(3, 0, slow);
         ActorSystem<Object> lost = system(1, 0, "pekko.coordinated-shutdown.run-by-actor-system-terminate = off");
-        systems.add(lost);
+        systems.addAll(List.of(first, second, lost));
         Directory directory = join(first, first, Set.of());
-        join(start(3), first, Set.of());
+        join(second, first, Set.of());
         join(lost, first, Set.of());
         await().atMost(PATIENCE).until(() -> directory.view().nodes().size() == 3);
         int port = Cluster.get(lost).selfMember().address().getPort().orElseThrow();
