@@ -56,7 +56,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -103,8 +102,6 @@ final class Node {
     private volatile boolean takesWrites = true;
 
     private volatile boolean isWithoutClients;
-    /** Whether it has left with a vote that those who stay cannot do without. */
-    private volatile boolean isNeededForLocks;
     /** Of the watch alone. */
     private final Hanging disk = new Hanging();
 
@@ -199,19 +196,26 @@ final class Node {
         // The port first: a node that cannot listen should say so before it recovers anything.
         return new HttpServer(sync, routes, settings.connectionsMax())
                 .bind(system, settings.httpHost(), settings.httpPort())
-                .thenCompose(address -> found.thenComposeAsync(
-                                stored -> {
-                                    StoredPartitions.logIfNew(store, storeDir, stored);
-                                    directory.tell(settings.url(address.getPort()), stored);
-                                    startReplicas(settings, peers, hub);
-                                    join(settings.cluster(), stored.isEmpty());
-                                    return readiness.whenSettled().thenCompose(settled -> {
-                                        refuseTwin();
-                                        return startLocks().thenCompose(started -> sources.whenWhole());
-                                    });
-                                },
-                                blocking()) // joining reads a file, and looks up names
-                        .thenApply(settled -> new Started(address, membership, whyNoWrites())));
+                .thenCombineAsync(
+                        found,
+                        (address, stored) -> {
+                            StoredPartitions.logIfNew(store, storeDir, stored);
+                            directory.tell(settings.url(address.getPort()), stored);
+                            startReplicas(settings, peers, hub);
+                            join(settings.cluster(), stored.isEmpty());
+                            return address;
+                        },
+                        blocking()) // joining reads a file, and looks up names
+                .thenCompose(this::whenServing);
+    }
+
+    private CompletionStage<Started> whenServing(InetSocketAddress http) {
+        return readiness
+                .whenSettled()
+                .thenRun(this::refuseTwin)
+                .thenCompose(settled -> startLocks())
+                .thenCompose(started -> sources.whenWhole())
+                .thenApply(whole -> new Started(http, membership, whyNoWrites()));
     }
 
     private ActorRef<Hub.Command> hub(Peers peers) {
@@ -319,40 +323,8 @@ final class Node {
 
     private void join(ClusterSettings settings, boolean isEmpty) {
         membership.join(settings, seeds, directory, isEmpty);
-        CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leave", () -> leave(settings));
-        CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::left);
-    }
-
-    /** Who scales down deletes the disk next. */
-    private void tellWhatIsLeft(int partitions) {
-        if (partitions > 0) {
-            LOG.warn("This node has not handed over {} partitions: keep its disk, and start it again", partitions);
-        } else if (isNeededForLocks) {
-            LOG.warn("This node has not handed over its vote on locks: keep its disk, and start it again");
-        } else {
-            LOG.info("This node has handed over all that it had");
-        }
-    }
-
-    private CompletionStage<Done> left() {
-        return readiness
-                .notHandedOver()
-                .thenAccept(partitions -> partitions.ifPresent(this::tellWhatIsLeft))
-                .thenApply(told -> Done.getInstance());
-    }
-
-    /** Tells that this node goes, and waits until the others can do without it; not if they go on without it already. */
-    private CompletionStage<Done> leave(ClusterSettings settings) {
-        directory.leave();
-        return membership.isDowned()
-                ? CompletableFuture.completedFuture(Done.getInstance())
-                : readiness
-                        .whenDispensable(settings.leaveTimeout().toMillis())
-                        .thenCompose(done -> locks.retire())
-                        .thenAccept(isRetired -> isNeededForLocks = !isRetired)
-                        .thenApply(done -> Done.getInstance());
+        new Leaving(directory, membership, readiness, locks)
+                .addTo(CoordinatedShutdown.get(system), settings.leaveTimeout());
     }
 
     private static NodeInfo self(NodeId id, RocksPersistence store) {
