@@ -14,6 +14,7 @@ import io.topgun.node.cluster.Membership;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Readiness;
+import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Seeds;
 import io.topgun.node.gateway.Answers;
@@ -41,7 +42,6 @@ import io.topgun.node.partition.SipHash;
 import io.topgun.node.partition.StoredPartitions;
 import io.topgun.node.placement.SlotKeeper;
 import io.topgun.node.placement.Vacancies;
-import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.settings.NodeSettings;
 import io.topgun.node.settings.SettingsException;
 import io.topgun.node.vitals.Vitals;
@@ -53,6 +53,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -196,17 +197,24 @@ final class Node {
         // The port first: a node that cannot listen should say so before it recovers anything.
         return new HttpServer(sync, routes, settings.connectionsMax())
                 .bind(system, settings.httpHost(), settings.httpPort())
-                .thenCombineAsync(
-                        found,
-                        (address, stored) -> {
-                            StoredPartitions.logIfNew(store, storeDir, stored);
-                            directory.tell(settings.url(address.getPort()), stored);
-                            startReplicas(settings, peers, hub);
-                            join(settings.cluster(), stored.isEmpty());
-                            return address;
-                        },
-                        blocking()) // joining reads a file, and looks up names
-                .thenCompose(this::whenServing);
+                .thenCompose(
+                        http -> found.thenAcceptAsync(stored -> begin(settings, http, stored, peers, hub), blocking())
+                                .thenCompose(begun -> whenServing(http)));
+    }
+
+    /** May block: joining reads a file, and looks up names. */
+    private void begin(
+            NodeSettings settings,
+            InetSocketAddress http,
+            Map<Integer, ReplicaState> stored,
+            Peers peers,
+            ActorRef<Hub.Command> hub) {
+        StoredPartitions.logIfNew(store, storeDir, stored);
+        directory.tell(settings.url(http.getPort()), stored);
+        startReplicas(settings, peers, hub);
+        membership.join(settings.cluster(), seeds, directory, stored.isEmpty());
+        new Leaving(directory, membership, readiness, locks)
+                .addTo(CoordinatedShutdown.get(system), settings.cluster().leaveTimeout());
     }
 
     private CompletionStage<Started> whenServing(InetSocketAddress http) {
@@ -319,12 +327,6 @@ final class Node {
                 change -> hub.tell(new Hub.Published(change)));
         vitals.start(
                 SlotKeeper.create(settings.cluster(), replicaSettings, ports, directory, vacancies), "slot-keeper");
-    }
-
-    private void join(ClusterSettings settings, boolean isEmpty) {
-        membership.join(settings, seeds, directory, isEmpty);
-        new Leaving(directory, membership, readiness, locks)
-                .addTo(CoordinatedShutdown.get(system), settings.leaveTimeout());
     }
 
     private static NodeInfo self(NodeId id, RocksPersistence store) {
