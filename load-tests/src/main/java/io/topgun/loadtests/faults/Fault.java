@@ -55,6 +55,8 @@ public enum Fault {
     ISOLATED_60(3),
     /** One is cut off, and lost with its disk before it is reached again: what it told as replicated must be elsewhere. */
     ISOLATED_WIPE(3),
+    /** The machine of the node without seeds is off for a minute, and has closed no connection; sometimes it comes back with an empty disk. */
+    POWER_CUT(3),
     /** One is halted and its machine with it, for longer than connections last and the others remember it. */
     SUSPENDED(3),
     /** The same while all others are restarted, one after another: it wakes among nodes of which it knows none. */
@@ -98,6 +100,16 @@ public enum Fault {
         return this == CLOCK_AHEAD || this == CLOCK_BEHIND;
     }
 
+    /** Whether it is done to the first node, who has the lowest address and no seeds. */
+    boolean isOfFirst() {
+        return this == KILL_LEADER || this == POWER_CUT;
+    }
+
+    /** Whether a node comes back that finds the others as they were: if it ends then, it has been a cluster of its own. */
+    boolean mayEndNone() {
+        return this == WIPE || this == POWER_CUT;
+    }
+
     /** Whether it measures how nodes come and go, so that no other may meanwhile. */
     boolean isAboutMembers() {
         return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND;
@@ -112,8 +124,17 @@ public enum Fault {
             case CLOCK_AHEAD, CLOCK_BEHIND -> FakeClock.missing();
             case DISK_FULL -> SmallDisk.missing();
             case SYNC_ERROR, DISK_HANGS, DISK_SLOW -> BadSyncs.missing();
-            case HALVES, HALVES_9, ISOLATED, ISOLATED_60, ISOLATED_WIPE, ONE_WAY, LOSSY, RESETS, NARROW, BEHIND ->
-                Network.missing();
+            case HALVES,
+                    HALVES_9,
+                    ISOLATED,
+                    ISOLATED_60,
+                    ISOLATED_WIPE,
+                    POWER_CUT,
+                    ONE_WAY,
+                    LOSSY,
+                    RESETS,
+                    NARROW,
+                    BEHIND -> Network.missing();
             case SUSPENDED, OVERSLEPT -> Network.missing().or(Network::missingSettings);
             default -> Optional.empty();
         };

@@ -115,8 +115,8 @@ final class Making {
                 operator.start(node, step);
             }
             case KILL_LEADER -> {
-                operator.kill(grid.nodes().get(0)); // who has the lowest address
-                operator.start(grid.nodes().get(0), step);
+                operator.kill(node);
+                operator.start(node, step);
             }
             case KILL_TWO -> {
                 operator.kill(node);
@@ -165,6 +165,7 @@ final class Making {
                 network.heal();
                 operator.start(node, step);
             }
+            case POWER_CUT -> cutPower(node, step);
             case SUSPENDED -> suspend(node, () -> hold(AWAY_MS));
             case OVERSLEPT -> oversleep(node, step);
             case ONE_WAY -> {
@@ -204,6 +205,18 @@ final class Making {
             case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS, step); // some partitions are on these alone
         }
         grid.awaitWhole();
+    }
+
+    /** A minute: TCP tries again 51 and 102 s after a packet was lost, and the node is to be back between the two. */
+    private void cutPower(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        network.unplug(node, grid.others(node));
+        node.kill();
+        hold(ISOLATED_MS);
+        if (step.holdMs() % 2 == 0) {
+            operator.loseDisk(node);
+        }
+        network.heal();
+        operator.start(node, step);
     }
 
     private void suspend(Victim node, Victim.Meanwhile meanwhile) throws IOException, InterruptedException {

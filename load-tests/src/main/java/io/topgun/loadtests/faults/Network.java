@@ -84,16 +84,25 @@ final class Network {
     }
 
     private void filter(Victim from, Victim to, String rule) throws InterruptedException {
+        add("ip saddr %s ip daddr %s tcp dport %d %s".formatted(from.host(), to.host(), to.clusterPort(), rule));
+    }
+
+    /** As {@link #split}, and the others are not even told that the connections which they opened have ended. */
+    void unplug(Victim node, List<Victim> others) throws InterruptedException {
+        split(List.of(node), others);
+        for (Victim other : others) {
+            add("ip saddr %s ip daddr %s tcp sport %d drop".formatted(node.host(), other.host(), node.clusterPort()));
+        }
+    }
+
+    private void add(String rule) throws InterruptedException {
         if (!isCut) {
             isCut = true;
             Tool.run("nft", "add", "table", "ip", TABLE);
             // On arrival: a sender is told at once of what is dropped as it leaves, and of a real loss it is not.
             Tool.run("nft", "add chain ip " + TABLE + " in { type filter hook input priority 0 ; }");
         }
-        Tool.run(
-                "nft",
-                "add rule ip %s in ip saddr %s ip daddr %s tcp dport %d %s"
-                        .formatted(TABLE, from.host(), to.host(), to.clusterPort(), rule));
+        Tool.run("nft", "add rule ip " + TABLE + " in " + rule);
     }
 
     /** Cuts a node off meanwhile, and has TCP give its connections up within seconds, not a quarter of an hour. */

@@ -102,9 +102,10 @@ final class Schedule {
                     steps.size() % 4 == 0 ? 3 : 10 + random.nextInt(200); // 3: so that a kill falls into one
             int holdMs = HOLDS_MS[random.nextInt(HOLDS_MS.length)] + random.nextInt(2_000);
             int acknowledgements = 1 + random.nextInt(ACKNOWLEDGEMENTS_MAX);
+            int node = random.nextInt(nodes);
             steps.add(new Step(
                     fault,
-                    random.nextInt(nodes),
+                    fault.isOfFirst() ? 0 : node,
                     moment,
                     acknowledgements,
                     delayMs,

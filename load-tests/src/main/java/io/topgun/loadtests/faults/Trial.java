@@ -184,15 +184,14 @@ final class Trial implements AutoCloseable {
     }
 
     /**
-     * No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before. One that ends behind the
-     * loss of its disk has been a cluster of its own, with empty maps and locks of its own.
+     * No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before.
      */
     private List<String> tooManyEnded(Schedule.Step step, Map<Victim, Integer> downings) {
         grid.nodes().forEach(node -> downings.putIfAbsent(node, 0));
         List<Victim> ended = downings.keySet().stream()
                 .filter(node -> node.downings() > downings.getOrDefault(node, 0))
                 .toList();
-        int endedMax = step.fault() == Fault.WIPE && step.churn() == Schedule.Churn.NONE ? 0 : downings.size() / 2;
+        int endedMax = step.fault().mayEndNone() && step.churn() == Schedule.Churn.NONE ? 0 : downings.size() / 2;
         return ended.size() > endedMax ? List.of("ended: " + ended + " of " + downings.size()) : List.of();
     }
 
