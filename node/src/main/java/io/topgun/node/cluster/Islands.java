@@ -31,8 +31,12 @@ import org.apache.pekko.cluster.typed.Down;
  * again and join the other.
  */
 public final class Islands extends AbstractBehavior<Islands.Command> {
-    /** Several times while a new node listens for it, {@link Joining#LISTEN}. */
-    private static final Duration EVERY = Duration.ofSeconds(1);
+    /**
+     * Twice while a new node listens for it, {@link Joining#LISTEN}, and so seldom that remoting closes in between its connections to a
+     * node that was given up ({@code stop-quarantined-after-idle}). A machine that has lost its power has closed none, and once it is back
+     * would hear nothing on them until TCP tries again, up to two minutes later.
+     */
+    private static final Duration EVERY = Duration.ofSeconds(2);
 
     /** So many call on each member, as some may have failed with it. */
     private static final int NEIGHBOURS = 3;

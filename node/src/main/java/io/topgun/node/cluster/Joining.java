@@ -22,7 +22,7 @@ import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /**
  * A node's way into the cluster: it asks its seeds, and as long as none answers looks again whom their names stand for. Members of a
- * cluster that had a node at its address call on it ({@link Islands}), and are seeds too of one that is new.
+ * cluster that has, or has lost, a node at its address call on it ({@link Islands}), and are seeds too of one that is new.
  */
 final class Joining {
     private static final Duration AGAIN = Duration.ofSeconds(10);
@@ -33,7 +33,7 @@ final class Joining {
     /** Of several that begin because nobody answers, each must have been found by the next. */
     private static final Duration PATIENCE_MIN = AGAIN.multipliedBy(3);
 
-    /** The neighbours of a node that was here call every second; the rest is for machines that are busy. */
+    /** The neighbours of a node that was here call every 2 s; the rest is for machines that are busy. */
     static final Duration LISTEN = Duration.ofSeconds(5);
 
     private sealed interface Command {}

@@ -7,12 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.topgun.node.cluster.Islands.Sighting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -36,6 +43,8 @@ import scala.Option;
 
 class IslandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** Remoting has so many connections to a node at a time: for its control, ordinary and large messages. */
+    private static final int STREAMS = 3;
 
     private final List<ActorSystem<Object>> systems = new ArrayList<>();
     /** What nodes that gave way are to join. */
@@ -143,6 +152,8 @@ class IslandsTest {
         NodeId caller = join(first, first, Set.of()).view().self();
         Directory directory = join(asleep, first, Set.of());
         await().atMost(PATIENCE).until(() -> directory.view().node(caller).isPresent());
+        // Its own calls would name the other one.
+        Adapter.toClassic(first).actorSelection("/system/islands").tell(PoisonPill.getInstance(), ActorRef.noSender());
         await().atMost(PATIENCE).until(() -> {
             asleep.eventStream().tell(new EventStream.Publish<>(new Islands.Sighting(caller, List.of(caller), false)));
             return asleep.getWhenTerminated().toCompletableFuture().isDone();
@@ -191,6 +202,33 @@ class IslandsTest {
         await().atMost(PATIENCE)
                 .until(() -> Cluster.get(wiped).selfMember().status().equals(MemberStatus.up()));
         assertEquals(3, Cluster.get(wiped).state().members().size());
+    }
+
+    /** A machine that has lost its power closes none, and what is sent on them TCP tries again only after up to two minutes. */
+    @Test
+    void shouldKeepNoConnectionToANodeThatTheOthersWentOnWithout() throws IOException {
+        ActorSystem<Object> first = start(2);
+        ActorSystem<Object> lost = start(1);
+        Directory directory = join(first, first, Set.of());
+        join(lost, first, Set.of());
+        await().atMost(PATIENCE).until(() -> directory.view().nodes().size() == 2);
+        Address address = Cluster.get(lost).selfMember().address();
+        Cluster.get(first).manager().tell(new Down(address));
+        awaitEnd(lost);
+        List<Socket> open = new ArrayList<>();
+        try (ServerSocket silent = new ServerSocket(
+                address.getPort().orElseThrow(),
+                50,
+                InetAddress.getByName(address.getHost().orElseThrow()))) {
+            silent.setSoTimeout(15_000);
+            while (open.size() <= STREAMS) {
+                open.add(silent.accept());
+            }
+        } finally {
+            for (Socket socket : open) {
+                socket.close();
+            }
+        }
     }
 
     /** Remoting has each of them in quarantine at the other, as behind a cut of which both sides went on. */
