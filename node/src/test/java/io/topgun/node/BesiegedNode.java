@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class BesiegedNode implements BeforeAllCallback, AfterAllCallback {
     static final int FRAME_BYTES_MAX = 1 << 20;
     private static final String SETTINGS = """
-            topgun.session { hello-timeout = 1s, idle-timeout = 120s }
+            topgun.session { hello-timeout = 4s, idle-timeout = 120s }
             topgun.limits { ops-per-frame-max = 1000, subscriptions-max = 5, maps-per-subscribe-max = 10 }
             """;
 

@@ -31,7 +31,7 @@ class KnownNodesTest {
         assertEquals(1, known.lost());
     }
 
-    /** Or each restart behind a kill would add one that is called every second, for good. */
+    /** Or each restart behind a kill would add one that is called on for good. */
     @Test
     void shouldNotMissANodeThatIsBackAtAnotherAddress() {
         missingOf(SELF, node("b", 2));

@@ -34,6 +34,9 @@ abstract class RaftServers {
     final AtomicLong passedNanos = new AtomicLong();
 
     Set<Long> voters = Set.of(1L, 2L, 3L);
+    /** Of those that are started from now on. */
+    int electionMs = 200;
+
     final Map<Long, Raft> running = new ConcurrentHashMap<>();
     /** Questions to one that is not there. */
     final AtomicLong unheard = new AtomicLong();
@@ -74,7 +77,7 @@ abstract class RaftServers {
             }
             return way.ask(there, kind, request);
         };
-        RaftPace pace = new RaftPace(() -> System.nanoTime() + passedNanos.get(), 200, SNAPSHOT_EVERY);
+        RaftPace pace = new RaftPace(() -> System.nanoTime() + passedNanos.get(), electionMs, SNAPSHOT_EVERY);
         Standing group = new Standing(GROUP, voters, false, false);
         running.put(store, Raft.start(disk(store), store, group, peers, pace));
     }
@@ -120,7 +123,7 @@ abstract class RaftServers {
         return raft.submit(request).toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    private static boolean isDecided(LockAnswer answer) {
+    static boolean isDecided(LockAnswer answer) {
         return !(answer instanceof LockAnswer.Elsewhere || answer instanceof LockAnswer.Unknown);
     }
 

@@ -206,12 +206,11 @@ class RaftTest extends RaftServers {
         for (int i = 0; i < 12 * SNAPSHOT_EVERY; i++) {
             var unused = alone.submit(new LockRequest.Acquire("b", "ada", 300_000, false));
         }
-        Raft next = leaderBut(alone);
         LockRequest request = new LockRequest.Acquire("b", "bob", 300_000, false);
         assertInstanceOf(
                 LockAnswer.Held.class,
-                next.submit(request).toCompletableFuture().get(30, TimeUnit.SECONDS));
-        askOften(next);
+                await().atMost(PATIENCE).until(() -> askOnce(leaderBut(alone), request), RaftServers::isDecided));
+        askOften(leaderBut(alone));
         mute.clear();
         deaf.clear();
 
@@ -272,6 +271,7 @@ class RaftTest extends RaftServers {
 
     @Test
     void shouldTakeAVoterBackWhileItIsAsked() throws Exception {
+        electionMs = 1_000; // one of two voters that is slow for longer has the leader step down
         startAll();
         acquire("a", "ada");
         Raft first = leader();

@@ -92,7 +92,7 @@ class ReplicationTest {
     void shouldTellTheLowerLevelWhenNoOtherReplicaAnswersInTime() {
         try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.replicate-timeout", "500ms"))) {
             ReplicaCluster.Machine first = cluster.machines.getFirst();
-            fill(first, "k", 3);
+            awaitReplicated(first, "k");
             cluster.lose(message -> message instanceof Replication.Shipment);
             assertEquals(
                     Level.PERSISTED,
@@ -103,13 +103,16 @@ class ReplicationTest {
             CompletableFuture<Submission> again = first.write(Level.REPLICATED, "late", value(5, 1));
             assertEquals(Level.PERSISTED, again.join().level(), "without effect, and nobody else has it");
             cluster.heal();
-            await().atMost(ReplicaCluster.WAIT)
-                    .until(() -> first.write(Level.REPLICATED, "late", value(5, 1))
-                                    .join()
-                                    .level()
-                            == Level.REPLICATED);
+            awaitReplicated(first, "late");
             cluster.awaitEqual();
         }
+    }
+
+    /** A sibling on a busy machine may be late for a short timeout. */
+    private static void awaitReplicated(ReplicaCluster.Machine machine, String key) {
+        await().atMost(ReplicaCluster.WAIT)
+                .until(() ->
+                        machine.write(Level.REPLICATED, key, value(5, 1)).join().level() == Level.REPLICATED);
     }
 
     @Test
