@@ -68,7 +68,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Starts a node with settings in HOCON beside the reference's. */
-    static NodeProcess start(Path data, String settings, String... javaOptions) throws IOException {
+    public static NodeProcess start(Path data, String settings, String... javaOptions) throws IOException {
         return startOnConfiguredPort(data, "topgun.http.port = 0\n" + settings, javaOptions);
     }
 
@@ -151,7 +151,7 @@ public final class NodeProcess implements AutoCloseable {
         return port.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    URI sync() {
+    public URI sync() {
         return URI.create("ws://127.0.0.1:" + port() + "/sync");
     }
 
@@ -214,7 +214,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Halts it, or lets it go on. */
-    void halt(boolean isHalted) throws IOException {
+    public void halt(boolean isHalted) throws IOException {
         new ProcessBuilder("kill", isHalted ? "-STOP" : "-CONT", Long.toString(pid()))
                 .start()
                 .onExit()

@@ -38,8 +38,9 @@ final class Link implements AutoCloseable {
         });
     }
 
+    /** Never waits, as the same thread has to notice a node that is silent; the import's window bounds what is on its way. */
     void send(Message message) {
-        var unused = client.send(message); // if it fails, the connection is lost and says so
+        var unused = client.enqueue(List.of(message)); // if it fails, the connection is lost and says so
     }
 
     /** The next event, waiting for it up to a time. */
