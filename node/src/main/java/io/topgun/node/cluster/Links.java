@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import io.topgun.node.vitals.Vitals;
+import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
@@ -8,6 +9,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
@@ -22,7 +25,10 @@ public final class Links {
     /** Where parcels arrive on every node, below the root of system actors. */
     private static final String GATE = "replicas";
     /** Named in {@code reference.conf}, too: remoting gives it a stream of its own. */
-    private static final String LARGE_GATE = "replicas-large";
+    static final String LARGE_GATE = "replicas-large";
+
+    /** Far less than the minutes after which a firewall or a translator of addresses forgets an idle connection. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
@@ -39,7 +45,19 @@ public final class Links {
     public static Links open(ActorSystem<?> system, Consumer<ClusterMessage> inbound) {
         Vitals.of(system).start(Gate.create(inbound), GATE);
         Vitals.of(system).start(Gate.create(inbound), LARGE_GATE);
-        return new Links(system);
+        Links links = new Links(system);
+        Vitals.of(system).repeat(links::keepAlive, "keep-alive", KEEP_ALIVE, system.executionContext());
+        return links;
+    }
+
+    /**
+     * The lane of large messages may be idle for hours, and remoting has no keep-alive. Once it was forgotten on the way, replicas would
+     * not be copied until TCP gives up, a quarter of an hour later, while heartbeats say that all is well.
+     */
+    private void keepAlive() {
+        for (Member member : Cluster.get(system).state().getMembers()) {
+            gate(member.address().toString(), LARGE_GATE).accept(new Parcel(0, 0, true, new byte[0]));
+        }
     }
 
     /** Sends a message to a node. */

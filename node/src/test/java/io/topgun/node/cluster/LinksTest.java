@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
@@ -62,6 +63,7 @@ class LinksTest {
     private static ActorSystem<Object> system(String host, int port) {
         String settings = """
                 pekko.actor.provider = cluster
+                pekko.cluster.retry-unsuccessful-join-after = 1s
                 pekko.remote.artery {
                   canonical { hostname = "%s", port = %d }
                   advanced.remove-quarantined-association-after = 2s
@@ -159,6 +161,28 @@ class LinksTest {
         } finally {
             again.terminate();
             again.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    /** A firewall forgets a connection that is idle for minutes, and tells nobody. */
+    @Test
+    void shouldSendSomethingOnTheLaneOfLargeMessagesWhileThereAreNone() {
+        ActorSystem<Object> member = system("127.0.0.4", 0);
+        try {
+            Queue<Parcel> parcels = new ConcurrentLinkedQueue<>();
+            member.systemActorOf(
+                    Behaviors.<Parcel>receiveMessage(parcel -> {
+                        parcels.add(parcel);
+                        return Behaviors.same();
+                    }),
+                    Links.LARGE_GATE,
+                    Props.empty());
+            Join join = Join.create(Cluster.get(here).selfMember().address());
+            List.of(here, member).forEach(node -> Cluster.get(node).manager().tell(join));
+            await().atMost(PATIENCE).until(() -> !parcels.isEmpty());
+        } finally {
+            member.terminate();
+            member.getWhenTerminated().toCompletableFuture().join();
         }
     }
 
