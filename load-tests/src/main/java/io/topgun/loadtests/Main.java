@@ -47,6 +47,7 @@ public final class Main {
                    topgun bench cities | codec | merge [--rounds N]
                    topgun faults [--nodes N] [--writers N] [--rate N] [--warm-up N] [--minutes N] [--seed S]
                                  [--faults LIST] [--kills N] [--retention SECONDS] [--churn on] [--stress off]
+                                 [--round-trip MS]
             scenarios: %s
             """.formatted(String.join(", ", SCENARIOS.keySet()));
 
@@ -131,7 +132,8 @@ public final class Main {
                             "--kills",
                             "--retention",
                             "--churn",
-                            "--stress");
+                            "--stress",
+                            "--round-trip");
                 default -> {
                     if (!SCENARIOS.keySet().containsAll(words)) {
                         throw misused();
@@ -263,9 +265,15 @@ public final class Main {
         long seed = Long.parseLong(request.flags().getOrDefault("--seed", Long.toString(System.nanoTime())));
         Optional<Duration> retention = Optional.ofNullable(request.flags().get("--retention"))
                 .map(seconds -> Duration.ofSeconds(Integer.parseInt(seconds)));
+        Load load = new Load(
+                request.number("--writers", 8),
+                request.number("--rate", 0),
+                retention,
+                isStressed(request),
+                Duration.ofMillis(request.number("--round-trip", 0)));
         FaultsRun.Setup setup = new FaultsRun.Setup(
                 nodes(request),
-                new Load(request.number("--writers", 8), request.number("--rate", 0), retention, isStressed(request)),
+                load,
                 seed,
                 chosenFaults(request),
                 request.number("--kills", 4),

@@ -5,15 +5,17 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Who writes, how much, and how the nodes keep it.
+ * Who writes, how much, how the nodes keep it, and how far apart they are.
  *
  * @param writers clients that write; as many more hold replicas as there are nodes
  * @param writesPerSecond of all of them together, on average; 0: as fast as answers come
  * @param retention empty: for longer than any run. Else a cell no longer tells all that it came of, so every write is made to
  *     last: {@link Checker} then knows what must show
  * @param isStressed whether nodes take snapshots and write tables far more often than by default, so that faults fall into these
+ * @param roundTrip between any two nodes; clients are next to all of them
  */
-public record Load(int writers, int writesPerSecond, Optional<Duration> retention, boolean isStressed) {
+public record Load(
+        int writers, int writesPerSecond, Optional<Duration> retention, boolean isStressed, Duration roundTrip) {
     /** So that an hour's history fits the memory and a node is not only busy. */
     private static final int PAUSE_MS_MAX = 60;
 
@@ -23,9 +25,9 @@ public record Load(int writers, int writesPerSecond, Optional<Duration> retentio
         }
     }
 
-    /** Nothing is forgotten. */
+    /** Nothing is forgotten, and nobody is far. */
     public Load(int writers, int writesPerSecond) {
-        this(writers, writesPerSecond, Optional.empty(), true);
+        this(writers, writesPerSecond, Optional.empty(), true, Duration.ZERO);
     }
 
     /** How long a writer rests that has written so much: a time whose mean keeps the rate, if answers come at once. */
@@ -41,6 +43,7 @@ public record Load(int writers, int writesPerSecond, Optional<Duration> retentio
         return writers + " writers"
                 + (writesPerSecond == 0 ? "" : ", " + writesPerSecond + " writes a second")
                 + (isStressed ? "" : ", snapshots and tables as by default")
+                + (roundTrip.isPositive() ? ", " + roundTrip.toMillis() + " ms from node to node and back" : "")
                 + retention
                         .map(time -> ", what was removed forgotten after " + time)
                         .orElse("");

@@ -4,6 +4,7 @@ import io.topgun.loadtests.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -45,6 +46,10 @@ final class Victim implements AutoCloseable {
     private final FakeClock clock;
     private final int httpPort;
     private final int clusterPort;
+    /** Where it listens itself: the cluster port, unless that is the relay's. */
+    private final int boundPort;
+
+    private final Optional<Distance> distance;
     private final List<String> join;
     private final Load load;
     private Optional<NodeProcess> process = Optional.empty();
@@ -60,6 +65,10 @@ final class Victim implements AutoCloseable {
         this.clock = new FakeClock(directory);
         this.httpPort = freePort(PORTS_FROM);
         this.clusterPort = freePort(httpPort + 1);
+        boolean isFar = load.roundTrip().isPositive();
+        this.boundPort = isFar ? freePort(clusterPort + 1) : clusterPort;
+        this.distance =
+                isFar ? Optional.of(new Distance(at(clusterPort), at(boundPort), load.roundTrip())) : Optional.empty();
         this.join = List.copyOf(join);
         this.load = load;
         this.disk = data();
@@ -74,6 +83,10 @@ final class Victim implements AutoCloseable {
             }
         }
         throw new IOException("No free port at " + host() + " from " + from + " on");
+    }
+
+    private InetSocketAddress at(int port) {
+        return new InetSocketAddress(host(), port);
     }
 
     String host() {
@@ -118,13 +131,14 @@ final class Victim implements AutoCloseable {
                 topgun.http.host = "%s"
                 topgun.cluster.host = "%s"
                 topgun.cluster.port = %d
+                pekko.remote.artery.bind.port = %d
                 # What has moved is cleared within a run.
                 topgun.cluster.keep-moved = 5s
                 # And a node that has left is forgotten, which else takes an hour.
                 pekko.remote.artery.advanced.remove-quarantined-association-after = 20s
                 # So that a packet tells whose it is.
                 pekko.remote.artery.advanced.tcp.outbound-client-hostname = "%s"
-                """.formatted(host(), host(), clusterPort, host());
+                """.formatted(host(), host(), clusterPort, boundPort, host());
         String stressed = """
                 topgun.replica.snapshot-every-events = %d
                 # So that faults fall into flushes too, and a full disk is felt soon.
@@ -281,6 +295,9 @@ final class Victim implements AutoCloseable {
         if (process.isPresent()) {
             process().close();
             FakeClock.forget(pid());
+        }
+        if (distance.isPresent()) {
+            distance.get().close();
         }
     }
 
