@@ -21,6 +21,7 @@ import io.topgun.loadtests.memory.MemoryScenario;
 import io.topgun.loadtests.merge.MergeBench;
 import io.topgun.loadtests.peers.HazelcastMember;
 import io.topgun.loadtests.recover.RecoverScenario;
+import io.topgun.loadtests.users.UsersScenario;
 import io.topgun.loadtests.write.WriteScenarios;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +85,7 @@ public final class Main {
         scenarios.put("memory", Kind.ofServer(MemoryScenario::create));
         scenarios.put("digest", Kind.ofServer(DigestScenario::create));
         scenarios.put("recover", Kind.ofServer(RecoverScenario::create));
+        scenarios.put("users", Kind.ofServer(UsersScenario::create));
         scenarios.put("cold-sync", Kind.ofClient(ColdSyncScenario::create));
         scenarios.put("local", Kind.ofClient(entries -> LocalScenario.create()));
         scenarios.put("offline-queue", Kind.ofClient(entries -> OfflineScenario.create()));

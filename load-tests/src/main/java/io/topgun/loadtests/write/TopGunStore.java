@@ -1,5 +1,6 @@
 package io.topgun.loadtests.write;
 
+import io.topgun.loadtests.Cluster;
 import io.topgun.loadtests.Observation;
 import io.topgun.loadtests.ProcessUsage;
 import io.topgun.loadtests.net.Link;

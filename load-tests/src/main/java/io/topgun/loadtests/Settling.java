@@ -1,7 +1,5 @@
-package io.topgun.loadtests.write;
+package io.topgun.loadtests;
 
-import io.topgun.loadtests.NodeHttp;
-import io.topgun.loadtests.Status;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -1,9 +1,5 @@
-package io.topgun.loadtests.write;
+package io.topgun.loadtests;
 
-import io.topgun.loadtests.Filling;
-import io.topgun.loadtests.NodeProcess;
-import io.topgun.loadtests.ProcessUsage;
-import io.topgun.loadtests.Rows;
 import io.topgun.loadtests.peers.Daemon;
 import io.topgun.protocol.Level;
 import java.io.IOException;
@@ -15,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Our nodes: one, or several on loopback addresses of their own. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final int POLL_MS = 200;
     /** Enough that every partition has some. */
@@ -28,7 +24,7 @@ final class Cluster implements AutoCloseable {
      *
      * @param syncs whether one that is alone syncs its journal
      */
-    Cluster(Path directory, int count, boolean syncs) throws IOException, InterruptedException {
+    public Cluster(Path directory, int count, boolean syncs) throws IOException, InterruptedException {
         int port = Daemon.freePort();
         for (int i = 1; i <= count; i++) {
             List<String> flags = count == 1 ? flags(directory, syncs) : flags(directory, i, port);
@@ -63,7 +59,8 @@ final class Cluster implements AutoCloseable {
         return flags;
     }
 
-    private void awaitReplicated() throws IOException, InterruptedException {
+    /** Waits until a write to each partition reaches two nodes in time, at whichever it is made. */
+    public void awaitReplicated() throws IOException, InterruptedException {
         Rows probes = Rows.of("bench-probes", PROBES);
         long end = System.nanoTime() + START_MAX.toNanos();
         for (URI uri : uris()) {
@@ -86,7 +83,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Addresses of {@code /sync}. */
-    List<URI> uris() throws InterruptedException {
+    public List<URI> uris() throws InterruptedException {
         List<URI> uris = new ArrayList<>();
         for (NodeProcess node : nodes) {
             uris.add(node.awaitReady());
@@ -95,7 +92,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Of all nodes. */
-    ProcessUsage usage() throws IOException {
+    public ProcessUsage usage() throws IOException {
         ProcessUsage usage = ProcessUsage.NONE;
         for (NodeProcess node : nodes) {
             usage = usage.plus(ProcessUsage.of(node.pid()));
