@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The cluster as one node sees it at one time.
@@ -16,16 +17,24 @@ import java.util.function.Predicate;
  * @param nodes every member that has told of itself, and this node always, in the order of their ids
  * @param isComplete whether this node is a member, and every other one has told of itself
  * @param moving partitions of which a replica is being taken from a node that stays: it may still be live, and is not to be counted on
+ * @param isKnownToLeave whether every other node that can be reached has told that it knows that this one leaves. Then none of them counts
+ *     on it any more, and what they began while they did, a move or their own leaving, is in this view
  */
-public record ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete, Set<Integer> moving) {
+public record ClusterView(
+        NodeId self, List<NodeInfo> nodes, boolean isComplete, Set<Integer> moving, boolean isKnownToLeave) {
     public ClusterView {
         nodes = List.copyOf(nodes);
         moving = Set.copyOf(moving);
     }
 
-    /** A view in which nothing moves. */
+    /** A view in which nothing moves, and no news are on their way. */
     public ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete) {
-        this(self, nodes, isComplete, Set.of());
+        this(
+                self,
+                nodes,
+                isComplete,
+                Set.of(),
+                nodes.stream().anyMatch(node -> node.id().equals(self) && node.isLeaving()));
     }
 
     /** A view in which nobody is missing. */
@@ -61,6 +70,11 @@ public record ClusterView(NodeId self, List<NodeInfo> nodes, boolean isComplete,
                 .filter(node -> !node.id().equals(self) && node.isReachable() && !node.isLeaving())
                 .filter(node -> node.replicas().of(partition) == ReplicaState.LIVE)
                 .toList();
+    }
+
+    /** The nodes that leave. */
+    public Set<NodeId> leavers() {
+        return nodes.stream().filter(NodeInfo::isLeaving).map(NodeInfo::id).collect(Collectors.toSet());
     }
 
     /** How many replicas of a partition are so on any node. */

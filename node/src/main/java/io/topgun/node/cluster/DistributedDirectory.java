@@ -83,6 +83,11 @@ public final class DistributedDirectory implements Directory {
         keeper.tell(new DirectoryKeeper.Tell(self -> self.moving(partitions)));
     }
 
+    /** Tells these nodes that this one knows that they leave, and has told of all that it began before. */
+    public void knowsToLeave(Set<NodeId> leavers) {
+        keeper.tell(new DirectoryKeeper.Tell(self -> self.knowing(leavers)));
+    }
+
     /** Tells the cluster whether this node's memory has no room for more entries. */
     public void full(boolean now) {
         change(self -> self.full(now));

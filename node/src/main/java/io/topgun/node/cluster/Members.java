@@ -64,7 +64,15 @@ final class Members {
                 .toList();
         Set<Integer> moving = new HashSet<>();
         known().values().forEach(node -> moving.addAll(node.moving()));
-        return new ClusterView(self.info().id(), nodes, isComplete(), moving);
+        return new ClusterView(self.info().id(), nodes, isComplete(), moving, isKnownToLeave());
+    }
+
+    private boolean isKnownToLeave() {
+        NodeId own = self.info().id();
+        return self.info().isLeaving()
+                && known().entrySet().stream()
+                        .filter(node -> !node.getKey().equals(own) && !unreachable.contains(node.getKey()))
+                        .allMatch(node -> node.getValue().leavers().contains(own));
     }
 
     private boolean isComplete() {

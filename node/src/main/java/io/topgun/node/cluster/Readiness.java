@@ -24,8 +24,8 @@ public final class Readiness {
     private static final int LEAVE_TIMEOUTS_MAX = 12;
 
     private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
-    /** In which what one node tells is known to the others. */
-    private static final long HEARD_MS = 1_000;
+    /** Nodes that are stopped within this time stop together. */
+    private static final long TOGETHER_MS = 1_000;
 
     private final Directory directory;
     private final int replicas;
@@ -124,8 +124,8 @@ public final class Readiness {
     }
 
     /**
-     * Completes once the others can do without this node that has told to leave: each partition is live on two that stay and keep it, where
-     * there can be two. Or after a time in which they have not got on with that, or after {@value #LEAVE_TIMEOUTS_MAX} times as
+     * Completes once the others can do without this node that has told to leave: they know that, and each partition is live on two that stay and
+     * keep it, where there can be two. Or after a time in which they have not got on with that, or after {@value #LEAVE_TIMEOUTS_MAX} times as
      * long.
      */
     public CompletionStage<Void> whenDispensable(long timeoutMs) {
@@ -133,14 +133,14 @@ public final class Readiness {
             return CompletableFuture.completedFuture(null);
         }
         ClusterView before = directory.view();
-        // First those that leave at the same time are heard of: each would count on the other.
-        // Where slots can move, the coordinator has to hear of this one, and this one of the last that it has moved.
-        long heardMs = before.nodes().size() > replicas ? 2 * HEARD_MS : HEARD_MS;
-        Executor later = CompletableFuture.delayedExecutor(heardMs, TimeUnit.MILLISECONDS);
+        Executor later = CompletableFuture.delayedExecutor(TOGETHER_MS, TimeUnit.MILLISECONDS);
         return CompletableFuture.runAsync(() -> othersStay = othersStay(before, directory.view()), later)
-                .thenCompose(
-                        heard -> whileCopied(when(view -> neededFor(view).isEmpty()), timeoutMs, LEAVE_TIMEOUTS_MAX))
+                .thenCompose(heard -> whileCopied(when(this::isDispensable), timeoutMs, LEAVE_TIMEOUTS_MAX))
                 .thenAccept(this::warn);
+    }
+
+    private boolean isDispensable(ClusterView view) {
+        return view.isKnownToLeave() && neededFor(view).isEmpty();
     }
 
     /** Waits for a time, and again if the others get on; whether this node is dispensable then. */
@@ -212,10 +212,16 @@ public final class Readiness {
     }
 
     private void warn(boolean isDispensable) {
-        if (!isDispensable) {
+        if (isDispensable) {
+            return;
+        }
+        List<Integer> needed = neededFor(directory.view());
+        if (needed.isEmpty()) {
+            LOG.warn("This node goes before all others have told that they know of it");
+        } else {
             LOG.warn(
                     "This node goes before two others have all that it has: partitions {}",
-                    ClusterStatus.ranges(neededFor(directory.view())));
+                    ClusterStatus.ranges(needed));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.topgun.node.cluster;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.topgun.crdt.Partitions;
 import java.util.Set;
 
@@ -9,8 +11,13 @@ import java.util.Set;
  * @param info all of it but whether it can be reached, which is for the others to say
  * @param slots the number of the replica slot of every partition that it runs, a dash where it runs none
  * @param moving see {@link ClusterView#moving}; none but of the node that coordinates the slots
+ * @param leavers the nodes of which it knows that they leave; every move that it began before it knew is in {@code moving}, or over
  */
-record Told(NodeInfo info, String slots, Set<Integer> moving) implements ClusterMessage {
+record Told(
+        NodeInfo info,
+        String slots,
+        Set<Integer> moving,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) Set<NodeId> leavers) implements ClusterMessage {
     /** Of a partition of which no slot runs. */
     static final int NO_SLOT = -1;
 
@@ -21,10 +28,11 @@ record Told(NodeInfo info, String slots, Set<Integer> moving) implements Cluster
             throw new IllegalArgumentException("Slots of " + slots.length() + " partitions");
         }
         moving = Set.copyOf(moving);
+        leavers = Set.copyOf(leavers);
     }
 
     static Told of(NodeInfo info) {
-        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of());
+        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of(), Set.of());
     }
 
     Told with(int partition, ReplicaState state) {
@@ -34,15 +42,19 @@ record Told(NodeInfo info, String slots, Set<Integer> moving) implements Cluster
     Told with(int partition, int slot) {
         StringBuilder changed = new StringBuilder(slots);
         changed.setCharAt(partition, slot == NO_SLOT ? NONE : Character.forDigit(slot, Character.MAX_RADIX));
-        return new Told(info, changed.toString(), moving);
+        return new Told(info, changed.toString(), moving, leavers);
     }
 
     Told with(NodeInfo changed) {
-        return new Told(changed, slots, moving);
+        return new Told(changed, slots, moving, leavers);
     }
 
     Told moving(Set<Integer> partitions) {
-        return new Told(info, slots, partitions);
+        return new Told(info, slots, partitions, leavers);
+    }
+
+    Told knowing(Set<NodeId> toLeave) {
+        return new Told(info, slots, moving, toLeave);
     }
 
     /** The slot of the partition that it runs, -1 if it runs none. */

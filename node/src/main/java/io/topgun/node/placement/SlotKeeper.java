@@ -3,6 +3,7 @@ package io.topgun.node.placement;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.DistributedDirectory;
+import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.ReplicasChecker;
@@ -24,7 +25,6 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -58,6 +58,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private record Ended(Slot slot, ActorRef<PartitionReplica.Command> replica) implements Command {}
 
     private final DistributedDirectory directory;
+    private final Stripes stripes;
     private final SlotRegions regions;
     private final Vacancies vacancies;
     private final Leftovers leftovers;
@@ -66,6 +67,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private final Map<Integer, Long> asked = new HashMap<>();
 
     private final Map<Slot, ActorRef<PartitionReplica.Command>> running = new HashMap<>();
+    private Set<NodeId> leavers = Set.of();
     private boolean isAsking;
     private boolean isHandingOff;
 
@@ -89,27 +91,30 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                 context.getSelf().tell(new Runs(slot, own.getSelf()));
                 return PartitionReplica.create(slot.partition(), replicaSettings, ports);
             });
-            return new SlotKeeper(
-                    context,
-                    vacancies,
-                    leftovers,
-                    directory,
-                    startRegions(context.getSystem(), settings, directory, vacancies::isWanted, replica));
+            return new SlotKeeper(context, settings.replicas(), vacancies, leftovers, directory, replica);
         }));
     }
 
     private SlotKeeper(
             ActorContext<Command> context,
+            int replicas,
             Vacancies vacancies,
             Leftovers leftovers,
             DistributedDirectory directory,
-            SlotRegions regions) {
+            Function<Slot, Behavior<PartitionReplica.Command>> replica) {
         super(context);
         this.directory = directory;
-        this.regions = regions;
         this.vacancies = vacancies;
         this.leftovers = leftovers;
         this.cluster = Cluster.get(context.getSystem());
+        this.stripes =
+                new Stripes(context.getSystem().settings().config().getInt(ReplicasChecker.STRIPES), directory::moving);
+        Address address = cluster.selfMember().address();
+        this.regions = new SlotRegions(
+                context.getSystem(),
+                stripes,
+                stripe -> new SlotAllocation(address, stripe, replicas, directory::view, vacancies::isWanted),
+                replica);
         ActorRef<Command> self = context.getSelf();
         CoordinatedShutdown.get(context.getSystem())
                 .addTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), "hands-off", () -> {
@@ -160,6 +165,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         }
         ClusterView view = directory.view();
         long nowMs = NodeClock.awakeMs();
+        confirm(view.leavers());
         vacancies.observe(view, nowMs);
         leftovers.recall(view, partition -> directory.report(partition, ReplicaState.STORED));
         leftovers.tidy(view, nowMs, this::clear);
@@ -168,6 +174,14 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                 .isEmpty();
         if (isMissing && !isAsking && isActing(view)) {
             askWhatIsPlaced();
+        }
+    }
+
+    /** A coordinator on this node may just be moving a replica by an older view, on which who leaves would count. */
+    private void confirm(Set<NodeId> leaving) {
+        if (!leaving.equals(leavers)) {
+            leavers = leaving;
+            stripes.afterDecision(() -> directory.knowsToLeave(leaving));
         }
     }
 
@@ -229,19 +243,5 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
                 regions.start(slot);
             }
         }
-    }
-
-    private static SlotRegions startRegions(
-            ActorSystem<?> system,
-            ClusterSettings settings,
-            DistributedDirectory directory,
-            SlotAllocation.Demand demand,
-            Function<Slot, Behavior<PartitionReplica.Command>> replica) {
-        Address self = Cluster.get(system).selfMember().address();
-        return new SlotRegions(
-                system,
-                new Stripes(system.settings().config().getInt(ReplicasChecker.STRIPES), directory::moving),
-                stripe -> new SlotAllocation(self, stripe, settings.replicas(), directory::view, demand),
-                replica);
     }
 }

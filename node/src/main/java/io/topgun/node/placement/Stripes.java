@@ -49,6 +49,13 @@ final class Stripes {
         return new Stripe(number);
     }
 
+    /** Does something once the decision under way, if there is one, has told what it moves. */
+    void afterDecision(Runnable action) {
+        synchronized (loads) {
+            action.run();
+        }
+    }
+
     /** The part of one coordinator. What it reads of the others and tells them, it does {@link #inTurn}. */
     final class Stripe {
         private final int number;

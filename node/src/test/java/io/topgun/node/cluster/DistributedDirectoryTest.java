@@ -2,12 +2,14 @@ package io.topgun.node.cluster;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -106,6 +108,9 @@ class DistributedDirectoryTest {
         await().atMost(PATIENCE)
                 .until(() ->
                         first.directory().view().node(third.id()).orElseThrow().isLeaving());
+        assertFalse(third.directory().view().isKnownToLeave());
+        List.of(first, second).forEach(node -> node.directory().knowsToLeave(Set.of(third.id())));
+        await().atMost(PATIENCE).until(() -> third.directory().view().isKnownToLeave());
 
         int port = Cluster.get(second.system()).selfMember().address().getPort().orElseThrow();
         stop(second); // without a word: as if it were killed

@@ -51,6 +51,21 @@ class MembersTest {
     }
 
     @Test
+    void shouldBeKnownToLeaveOnceAllHaveToldSoThatCanBeReached() {
+        assertFalse(members.view().isKnownToLeave());
+        members.self(told(A).with(told(A).info().leaving()));
+        members.joined(B);
+        members.told(List.of(told(B).knowing(Set.of(B_AGAIN))));
+        assertFalse(members.view().isKnownToLeave());
+        members.reachable(B, false);
+        assertTrue(members.view().isKnownToLeave());
+        members.reachable(B, true);
+        members.told(
+                List.of(told(B).knowing(Set.of(A)).moving(Set.of(7)).with(7, 0).with(7, ReplicaState.LIVE)));
+        assertTrue(members.view().isKnownToLeave());
+    }
+
+    @Test
     void shouldSayWhoIsMissing() {
         assertFalse(members.view().isComplete());
         members.joined(A);
@@ -104,6 +119,6 @@ class MembersTest {
         assertEquals(
                 Set.of(true),
                 Set.of(running.with(running.info().leaving()).info().isLeaving()));
-        assertThrows(IllegalArgumentException.class, () -> new Told(running.info(), "--", Set.of()));
+        assertThrows(IllegalArgumentException.class, () -> new Told(running.info(), "--", Set.of(), Set.of()));
     }
 }

@@ -168,13 +168,24 @@ class ReadinessTest {
     void shouldStayWhenOneOfTheTwoOtherReplicasIsBeingMoved() throws Exception {
         Replicas live = all(ReplicaState.LIVE);
         List<NodeInfo> all = List.of(node(1, true, live), node(2, false, live), node(3, false, live));
-        nodes.set(new ClusterView(id(1), all, true, Set.of(7)));
+        nodes.set(new ClusterView(id(1), all, true, Set.of(7), true));
         CompletableFuture<Void> leave = new Readiness(nodes, 3, () -> Awaited.NOBODY)
                 .whenDispensable(500)
                 .toCompletableFuture();
         assertThrows(TimeoutException.class, () -> leave.get(2, TimeUnit.SECONDS));
         nodes.set(new ClusterView(id(1), all));
         leave.get(4, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldStayUntilTheOthersKnowThatItLeavesHoweverLongNewsTake() throws Exception {
+        Replicas live = all(ReplicaState.LIVE);
+        List<NodeInfo> all = List.of(node(1, true, live), node(2, false, live), node(3, false, live));
+        nodes.set(new ClusterView(id(1), all, true, Set.of(), false));
+        CompletableFuture<Void> leave = leave();
+        assertThrows(TimeoutException.class, () -> leave.get(2_500, TimeUnit.MILLISECONDS));
+        nodes.set(new ClusterView(id(1), all, true, Set.of(), true));
+        leave.get(20, TimeUnit.SECONDS);
     }
 
     @Test
