@@ -24,11 +24,12 @@ public final class Cluster implements AutoCloseable {
      *
      * @param syncs whether one that is alone syncs its journal
      */
-    public Cluster(Path directory, int count, boolean syncs) throws IOException, InterruptedException {
+    public Cluster(Path directory, int count, boolean syncs, List<String> jvmFlags)
+            throws IOException, InterruptedException {
         int port = Daemon.freePort();
         for (int i = 1; i <= count; i++) {
             List<String> flags = count == 1 ? flags(directory, syncs) : flags(directory, i, port);
-            nodes.add(NodeProcess.start(directory.resolve("node" + i), List.of(), flags));
+            nodes.add(NodeProcess.start(directory.resolve("node" + i), jvmFlags, flags));
             nodes.getLast().awaitReady();
         }
         if (count > 1) {

@@ -26,6 +26,7 @@ final class Distance implements AutoCloseable {
     private final Duration roundTrip;
 
     /** Without bytes it is the last. */
+    @SuppressWarnings("ArrayRecordComponent") // never changed and never compared
     private record Piece(long dueNanos, byte[] bytes) {}
 
     Distance(InetSocketAddress at, InetSocketAddress behind, Duration roundTrip) throws IOException {

@@ -32,6 +32,10 @@ import org.HdrHistogram.Histogram;
 /** A cluster in which not every node has every partition, and users who come to its first node. */
 final class UsersContender implements Contender<Doing> {
     private static final int NODES = 4;
+    /** On few processors eight nodes would else compile through all of a run, and that be what is measured. */
+    private static final List<String> QUICK_COMPILER =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m");
+
     private static final int AT_A_TIME = 16;
     private static final int STAYING_ONE_IN = 5;
     /** As many as a connection may have; it stands for as many users. */
@@ -49,7 +53,7 @@ final class UsersContender implements Contender<Doing> {
     private final int[] written = new int[AT_A_TIME];
 
     UsersContender(Path directory, int users) throws IOException, InterruptedException {
-        cluster = new Cluster(directory, NODES, true);
+        cluster = new Cluster(directory, NODES, true, QUICK_COMPILER);
         first = cluster.uris().getFirst();
         tasks = new Tasks(users);
         coming = users - users / STAYING_ONE_IN;

@@ -37,7 +37,7 @@ public final class UsersScenario {
         List<Doing> cases = List.of(Doing.values());
         return new Scenario<>(
                 "users",
-                "four nodes; each user has ten tasks in a map of their own and ten in one of all, and one in five is subscribed all the"
+                "four nodes with the quick compiler; each user has ten tasks in a map of their own and ten in one of all, and one in five is subscribed all the"
                         + " time. To open is to connect, subscribe, get all and go; a write is one operation, REPLICATED",
                 cases,
                 List.of(

@@ -26,7 +26,7 @@ final class TopGunStore implements Store {
 
     /** Starts nodes and opens so many sockets to them in turn, which at least {@value WriteLoad#CONNECTIONS} connections share evenly. */
     TopGunStore(Path directory, Level level, int socketCount, int nodes) throws IOException, InterruptedException {
-        cluster = new Cluster(directory, nodes, level != Level.APPLIED);
+        cluster = new Cluster(directory, nodes, level != Level.APPLIED, List.of());
         sockets = new Sockets("topgun-writers");
         for (int i = 0; i < socketCount; i++) {
             OpsSocket socket = OpsSocket.open(sockets, cluster.uris().get(i % nodes), "w" + i, level, expected);
