@@ -84,8 +84,8 @@ public final class DistributedDirectory implements Directory {
     }
 
     /** Tells these nodes that this one knows that they leave, and has told of all that it began before. */
-    public void knowsToLeave(Set<NodeId> leavers) {
-        keeper.tell(new DirectoryKeeper.Tell(self -> self.knowing(leavers)));
+    public void knowsLeavers(Set<NodeId> leavers) {
+        keeper.tell(new DirectoryKeeper.Tell(self -> self.knowsLeavers(leavers)));
     }
 
     /** Tells the cluster whether this node's memory has no room for more entries. */

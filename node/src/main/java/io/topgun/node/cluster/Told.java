@@ -53,8 +53,8 @@ record Told(
         return new Told(info, slots, partitions, leavers);
     }
 
-    Told knowing(Set<NodeId> toLeave) {
-        return new Told(info, slots, moving, toLeave);
+    Told knowsLeavers(Set<NodeId> nodes) {
+        return new Told(info, slots, moving, nodes);
     }
 
     /** The slot of the partition that it runs, -1 if it runs none. */

@@ -181,7 +181,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private void confirm(Set<NodeId> leaving) {
         if (!leaving.equals(leavers)) {
             leavers = leaving;
-            stripes.afterDecision(() -> directory.knowsToLeave(leaving));
+            stripes.afterDecision(() -> directory.knowsLeavers(leaving));
         }
     }
 

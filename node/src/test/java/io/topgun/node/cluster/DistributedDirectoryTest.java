@@ -109,7 +109,7 @@ class DistributedDirectoryTest {
                 .until(() ->
                         first.directory().view().node(third.id()).orElseThrow().isLeaving());
         assertFalse(third.directory().view().isKnownToLeave());
-        List.of(first, second).forEach(node -> node.directory().knowsToLeave(Set.of(third.id())));
+        List.of(first, second).forEach(node -> node.directory().knowsLeavers(Set.of(third.id())));
         await().atMost(PATIENCE).until(() -> third.directory().view().isKnownToLeave());
 
         int port = Cluster.get(second.system()).selfMember().address().getPort().orElseThrow();

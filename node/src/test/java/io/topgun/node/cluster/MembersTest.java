@@ -55,13 +55,13 @@ class MembersTest {
         assertFalse(members.view().isKnownToLeave());
         members.self(told(A).with(told(A).info().leaving()));
         members.joined(B);
-        members.told(List.of(told(B).knowing(Set.of(B_AGAIN))));
+        members.told(List.of(told(B).knowsLeavers(Set.of(B_AGAIN))));
         assertFalse(members.view().isKnownToLeave());
         members.reachable(B, false);
         assertTrue(members.view().isKnownToLeave());
         members.reachable(B, true);
-        members.told(
-                List.of(told(B).knowing(Set.of(A)).moving(Set.of(7)).with(7, 0).with(7, ReplicaState.LIVE)));
+        members.told(List.of(
+                told(B).knowsLeavers(Set.of(A)).moving(Set.of(7)).with(7, 0).with(7, ReplicaState.LIVE)));
         assertTrue(members.view().isKnownToLeave());
     }
 
