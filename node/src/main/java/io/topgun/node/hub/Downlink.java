@@ -25,7 +25,7 @@ final class Downlink {
     private final List<Forward> bundle = new ArrayList<>();
     private long version;
     private BitSet partitions = new BitSet();
-    private Set<String> maps = Set.of();
+    private final Set<String> maps = new HashSet<>();
     private long number;
     private long bundleBytes;
     private long heardMs;
@@ -49,10 +49,21 @@ final class Downlink {
     }
 
     void promise(Hub.Want want, long nowMs) {
+        maps.clear();
+        promiseToo(want, nowMs);
+    }
+
+    /** Of the version that is promised. */
+    void amend(Hub.Amend amend, long nowMs) {
+        amend.without().forEach(maps::remove);
+        promiseToo(amend.want(), nowMs);
+    }
+
+    private void promiseToo(Hub.Want want, long nowMs) {
         version = want.version();
         partitions = new BitSet();
         want.partitions().forEach(partitions::set);
-        maps = new HashSet<>(want.maps());
+        maps.addAll(want.maps());
         heardMs = nowMs;
     }
 

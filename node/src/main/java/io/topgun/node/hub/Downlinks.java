@@ -40,6 +40,19 @@ final class Downlinks {
         }
     }
 
+    void onAmend(Hub.Amend amend, long nowMs) {
+        Hub.Want want = amend.want();
+        Downlink link = byNode.get(want.who());
+        if (!want.to().equals(self) || (link != null && link.version() > want.version())) {
+            return; // a large one may be overtaken by the next
+        }
+        if (link != null && link.version() == amend.base()) {
+            send(link); // what was promised before
+            link.amend(amend, nowMs);
+        }
+        onStill(new Hub.Still(self, want.who(), want.version(), want.replyTo()), nowMs);
+    }
+
     void onStill(Hub.Still still, long nowMs) {
         if (!still.to().equals(self)) {
             return;
@@ -66,7 +79,7 @@ final class Downlinks {
     }
 
     private void confirm(ActorRef<Hub.Command> to, long version, long born, long number) {
-        peers.reply(to.narrow(), new Hub.Confirmed(self, version, born, number, clock.nowMs(), clock.ageMs()));
+        peers.reply(to.narrow(), new Hub.Confirmed(self, version, born, number, clock.nowMs(), clock.ageMs(), true));
     }
 
     /** Takes a change of one of this node's replicas; returns whether something waits to be sent. */

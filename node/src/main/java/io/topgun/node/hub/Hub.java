@@ -75,15 +75,19 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
             NodeId to, NodeId who, long version, List<Integer> partitions, List<String> maps, ActorRef<Command> replyTo)
             implements Command, ClusterMessage {}
 
+    /** It wants that, and the maps that it wanted under the version {@code base} but for some; answered like a {@link Want}. */
+    record Amend(long base, Want want, List<String> without) implements Command, ClusterMessage {}
+
     /** It still wants what it wanted; answered like a {@link Want}. */
     record Still(NodeId to, NodeId who, long version, ActorRef<Command> replyTo) implements Command, ClusterMessage {}
 
     /**
      * What was wanted under this version is promised; so many bundles were forwarded until here. Version 0: nothing is promised. Who reads
      * from another node learns the time there, and for how long it has run with a clock to trust, before any client is served; and so does,
-     * again and again, who has no clock to trust.
+     * again and again, who has no clock to trust. A node of an earlier version does not say that it takes an {@link Amend}.
      */
-    record Confirmed(NodeId who, long version, long born, long number, long clockMs, long ageMs)
+    record Confirmed(
+            NodeId who, long version, long born, long number, long clockMs, long ageMs, boolean takesAmendments)
             implements Command, ClusterMessage {}
 
     /** A bundle of changes that were promised; in turn, or on a link that is full it would be taken for lost. */
@@ -194,6 +198,10 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
             case Want want -> {
                 ports.selections().add(want.maps()); // before it is promised
                 downlinks.onWant(want, ports.nowMs().getAsLong());
+            }
+            case Amend amend -> {
+                ports.selections().add(amend.want().maps());
+                downlinks.onAmend(amend, ports.nowMs().getAsLong());
             }
             case Still still -> downlinks.onStill(still, ports.nowMs().getAsLong());
             case Confirmed confirmed -> onConfirmed(confirmed);
@@ -365,7 +373,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
                 changed.put(partition, ready ? reader.flatMap(this::source) : Optional.empty());
             }
         }
-        uplinks.want(wanted, interests.maps());
+        uplinks.want(wanted, interests);
         switchTo(changed);
         tellThoseCovered();
     }

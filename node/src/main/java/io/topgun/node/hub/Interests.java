@@ -10,14 +10,17 @@ import java.util.Set;
 /** Who on this node wants to know of which maps. */
 final class Interests {
     private final Map<String, Set<Subscriber>> byMap = new HashMap<>();
+    private Set<String> changed = new HashSet<>();
 
     void add(Subscriber subscriber, Set<String> maps) {
+        changed.addAll(maps);
         for (String map : maps) {
             byMap.computeIfAbsent(map, none -> new LinkedHashSet<>()).add(subscriber);
         }
     }
 
     void remove(Subscriber subscriber, Set<String> maps) {
+        changed.addAll(maps);
         for (String map : maps) {
             byMap.computeIfPresent(map, (name, subscribers) -> {
                 subscribers.remove(subscriber);
@@ -29,6 +32,13 @@ final class Interests {
     /** Every map that somebody wants. */
     Set<String> maps() {
         return Collections.unmodifiableSet(byMap.keySet());
+    }
+
+    /** The maps that somebody has come to want, or wants no more, since this was called last. */
+    Set<String> takeChanged() {
+        Set<String> taken = changed;
+        changed = new HashSet<>();
+        return taken;
     }
 
     /** Everybody who wants any map. */

@@ -1,9 +1,9 @@
 package io.topgun.node.hub;
 
-import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,8 +20,12 @@ final class Uplink {
     /** Bundles that wait for one in front of them at most. */
     private static final int EARLY_MAX = 256;
 
-    /** What is wanted of the other hub. */
-    record Wish(long version, BitSet partitions, Set<String> maps) {}
+    /**
+     * What is wanted of the other hub. Each client may bring maps of its own, so these are told by how they differ.
+     *
+     * @param base version of the wish before, which was confirmed; 0 if there was none
+     */
+    record Wish(long version, long base, BitSet partitions, Set<String> added, Set<String> removed) {}
 
     /**
      * What has come.
@@ -34,8 +38,17 @@ final class Uplink {
     }
 
     private final TreeMap<Long, List<Forward>> early = new TreeMap<>();
-    private Wish wish = new Wish(0, new BitSet(), Set.of());
-    private Wish confirmed = wish;
+    /** All that were asked for last. */
+    private final Set<String> maps = new HashSet<>();
+    /** Those that may have come or gone since. */
+    private Set<String> touched = new HashSet<>();
+
+    private Wish wish = new Wish(0, 0, new BitSet(), Set.of(), Set.of());
+    private long confirmedVersion;
+    /** The partitions of that version; none if the other hub has forgotten it. */
+    private BitSet promised = new BitSet();
+
+    private boolean takesAmendments;
     private long born;
     private long received;
     /** What the other hub had sent when it was heard of first since a tick. */
@@ -47,16 +60,36 @@ final class Uplink {
 
     private Optional<Hub.Received> told = Optional.empty();
 
-    /** What to ask for next, as this version, if that is something else than what was asked and nothing is under way. */
-    Optional<Wish> wish(long version, BitSet partitions, Set<String> maps) {
-        if (!isConfirmed()
-                || (wish.partitions().equals(partitions) && wish.maps().equals(maps))) {
-            return Optional.empty();
+    /**
+     * Makes this the next wish, under this version, if it is another and none is under way; whether it has.
+     *
+     * @param changed the maps that may have come to be wanted, or ceased to be, since the last call
+     */
+    boolean wish(long version, BitSet partitions, Set<String> wanted, Set<String> changed) {
+        touched.addAll(wish.version() == 0 ? wanted : changed);
+        if (!isConfirmed()) {
+            return false;
         }
-        BitSet some = new BitSet(Partitions.COUNT);
-        some.or(partitions);
-        wish = new Wish(version, some, Set.copyOf(maps));
-        return Optional.of(wish);
+        Set<String> added = new HashSet<>();
+        Set<String> removed = new HashSet<>();
+        for (String map : touched) {
+            if (wanted.contains(map) && maps.add(map)) {
+                added.add(map);
+            } else if (!wanted.contains(map) && maps.remove(map)) {
+                removed.add(map);
+            }
+        }
+        touched = new HashSet<>(); // one that is cleared keeps its room, and is walked at that cost
+        if (added.isEmpty() && removed.isEmpty() && wish.partitions().equals(partitions)) {
+            return false;
+        }
+        wish = new Wish(version, wish.version(), (BitSet) partitions.clone(), added, removed);
+        return true;
+    }
+
+    /** All that were asked for last. */
+    List<String> maps() {
+        return List.copyOf(maps);
     }
 
     /** What was asked for last. */
@@ -64,27 +97,37 @@ final class Uplink {
         return wish;
     }
 
+    void takesAmendments(boolean does) {
+        takesAmendments = does;
+    }
+
+    /** Whether it is enough to tell how that differs from the wish before. */
+    boolean isAmendable() {
+        return takesAmendments && !promised.isEmpty();
+    }
+
     /** Whether all that was asked for is promised. */
     boolean isConfirmed() {
-        return confirmed.version() == wish.version();
+        return confirmedVersion == wish.version();
     }
 
     /** Whether these maps are promised, and not about to be given up. */
-    boolean covers(Set<String> maps) {
-        return confirmed.maps().containsAll(maps) && wish.maps().containsAll(maps);
+    boolean covers(Set<String> some) {
+        return !promised.isEmpty()
+                && maps.containsAll(some)
+                && (isConfirmed() || some.stream().noneMatch(wish.added()::contains));
     }
 
     /** Whether a partition is promised, and not about to be given up. */
     boolean covers(int partition) {
-        return confirmed.partitions().get(partition) && wish.partitions().get(partition);
+        return promised.get(partition) && wish.partitions().get(partition);
     }
 
     /** The other hub knows a wish, and has sent so many bundles since it took our first one, at {@code bornThere}. */
     Arrival onConfirmed(long version, long bornThere, long sent) {
-        if (version == wish.version()) {
-            confirmed = wish;
-        } else if (version < confirmed.version()) { // it has forgotten us, or begun anew
-            confirmed = new Wish(version, new BitSet(), Set.of());
+        if (version == wish.version() || version < confirmedVersion) { // the latter has forgotten us, or begun anew
+            promised = version == wish.version() ? wish.partitions() : new BitSet();
+            confirmedVersion = version;
         }
         if (born != bornThere) {
             return begin(bornThere, sent);

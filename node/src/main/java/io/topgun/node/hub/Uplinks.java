@@ -1,5 +1,6 @@
 package io.topgun.node.hub;
 
+import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.partition.Peers;
@@ -32,27 +33,37 @@ final class Uplinks {
     }
 
     /** Asks each node for what is wanted of it, and lets go of those of whom nothing is. */
-    void want(Map<NodeId, BitSet> partitions, Set<String> maps) {
-        Iterator<Map.Entry<NodeId, Uplink>> links = byNode.entrySet().iterator();
-        while (links.hasNext()) {
-            Map.Entry<NodeId, Uplink> link = links.next();
-            if (!partitions.containsKey(link.getKey())) {
-                tell(link.getKey(), new Uplink.Wish(++version, new BitSet(), Set.of()));
-                links.remove();
+    void want(Map<NodeId, BitSet> partitions, Interests interests) {
+        Iterator<NodeId> nodes = byNode.keySet().iterator();
+        while (nodes.hasNext()) {
+            NodeId node = nodes.next();
+            if (!partitions.containsKey(node)) {
+                tell(node, new Hub.Want(node, self, ++version, List.of(), List.of(), replyTo));
+                nodes.remove();
             }
         }
-        partitions.forEach((node, some) -> byNode.computeIfAbsent(node, none -> new Uplink())
-                .wish(++version, some, maps)
-                .ifPresent(wish -> tell(node, wish)));
+        Set<String> changed = interests.takeChanged();
+        partitions.forEach((node, some) -> {
+            Uplink link = byNode.computeIfAbsent(node, none -> new Uplink());
+            if (link.wish(++version, some, interests.maps(), changed)) {
+                tellWish(node, link);
+            }
+        });
     }
 
-    private void tell(NodeId node, Uplink.Wish wish) {
-        peers.reply(hubs.apply(node).<Hub.Want>narrow(), want(node, wish));
+    private <M extends Hub.Command & ClusterMessage> void tell(NodeId node, M message) {
+        peers.reply(hubs.apply(node).<M>narrow(), message);
     }
 
-    private Hub.Want want(NodeId node, Uplink.Wish wish) {
+    private void tellWish(NodeId node, Uplink link) {
+        Uplink.Wish wish = link.wish();
         List<Integer> partitions = wish.partitions().stream().boxed().toList();
-        return new Hub.Want(node, self, wish.version(), partitions, List.copyOf(wish.maps()), replyTo);
+        if (link.isAmendable()) {
+            Hub.Want more = new Hub.Want(node, self, wish.version(), partitions, List.copyOf(wish.added()), replyTo);
+            tell(node, new Hub.Amend(wish.base(), more, List.copyOf(wish.removed())));
+        } else {
+            tell(node, new Hub.Want(node, self, wish.version(), partitions, link.maps(), replyTo));
+        }
     }
 
     /** Asks again for what was not confirmed, says what has come, and has the others say how much they have sent. */
@@ -61,11 +72,9 @@ final class Uplinks {
             link.tick();
             tellReceived(node, link);
             if (link.isConfirmed()) {
-                peers.reply(
-                        hubs.apply(node).narrow(),
-                        new Hub.Still(node, self, link.wish().version(), replyTo));
+                tell(node, new Hub.Still(node, self, link.wish().version(), replyTo));
             } else {
-                tell(node, link.wish());
+                tellWish(node, link);
             }
         });
     }
@@ -75,7 +84,7 @@ final class Uplinks {
         for (NodeInfo node : nodes) {
             NodeId id = node.id();
             if (node.isReachable() && !id.equals(self) && !byNode.containsKey(id)) {
-                peers.reply(hubs.apply(id).narrow(), new Hub.Still(id, self, 0, replyTo));
+                tell(id, new Hub.Still(id, self, 0, replyTo));
             }
         }
     }
@@ -97,8 +106,10 @@ final class Uplinks {
     }
 
     Optional<Uplink.Arrival> onConfirmed(Hub.Confirmed confirmed) {
-        return Optional.ofNullable(byNode.get(confirmed.who()))
-                .map(link -> link.onConfirmed(confirmed.version(), confirmed.born(), confirmed.number()));
+        return Optional.ofNullable(byNode.get(confirmed.who())).map(link -> {
+            link.takesAmendments(confirmed.takesAmendments());
+            return link.onConfirmed(confirmed.version(), confirmed.born(), confirmed.number());
+        });
     }
 
     Optional<Uplink.Arrival> onForwarded(Hub.Forwarded forwarded) {
@@ -112,6 +123,6 @@ final class Uplinks {
     }
 
     private void tellReceived(NodeId node, Uplink link) {
-        link.receipt(self).ifPresent(receipt -> peers.reply(hubs.apply(node).narrow(), receipt));
+        link.receipt(self).ifPresent(receipt -> tell(node, receipt));
     }
 }

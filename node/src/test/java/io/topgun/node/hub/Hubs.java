@@ -40,6 +40,7 @@ final class Hubs {
     static final byte[] NO_CELLS = {(byte) 0x83, (byte) 0x80, (byte) 0x80, 0};
 
     final Map<NodeId, Host> hosts = new LinkedHashMap<>();
+    final List<ClusterMessage> sent = new ArrayList<>();
     boolean losing;
     long nowMs;
 
@@ -269,6 +270,7 @@ final class Hubs {
 
         @Override
         public <M extends ClusterMessage> void reply(ActorRef<M> to, M message) {
+            sent.add(message);
             if (!losing) {
                 to.tell(message);
             }

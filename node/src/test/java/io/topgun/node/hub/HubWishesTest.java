@@ -1,0 +1,124 @@
+package io.topgun.node.hub;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.topgun.node.partition.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients with maps of their own come to a node that reads from another one. */
+class HubWishesTest {
+    private final Hubs hubs = new Hubs("a", "b");
+    private final Hubs.Host a = hubs.host("a");
+    private final Hubs.Host b = hubs.host("b");
+    private long seq;
+
+    @BeforeEach
+    void hold() {
+        b.hold(3);
+        hubs.settle();
+    }
+
+    private Hubs.Listener comes(String... maps) {
+        Hubs.Listener listener = a.listener(1, maps);
+        hubs.settle();
+        return listener;
+    }
+
+    private void tick() {
+        a.run(new Hub.Tick());
+        hubs.settle();
+    }
+
+    /** Those of these maps whose changes leave the other node. */
+    private List<String> forwarded(String... maps) {
+        hubs.sent.clear();
+        for (String map : maps) {
+            b.publish(new Change.Merged(3, ++seq, Set.of(map), List.of(), Hubs.NO_CELLS));
+        }
+        List<String> forwarded = new ArrayList<>();
+        for (Object message : hubs.sent) {
+            ((Hub.Forwarded) message).changes().forEach(change -> forwarded.addAll(change.maps()));
+        }
+        hubs.settle();
+        return forwarded;
+    }
+
+    @Test
+    void shouldTellOnlyTheMapsThatHaveComeAndGone() {
+        comes(IntStream.range(0, 1_000).mapToObj(user -> "notes:" + user).toArray(String[]::new));
+        a.run(new Hub.NoInterest(comes("gone"), Set.of("gone")));
+        hubs.sent.clear();
+        assertEquals(List.of(1L), comes("new").interests);
+        Hub.Amend amend = (Hub.Amend) hubs.sent.getFirst();
+        assertEquals(List.of("new"), amend.want().maps());
+        assertEquals(List.of("gone"), amend.without());
+        assertEquals(List.of("notes:7", "new"), forwarded("notes:7", "gone", "new"));
+    }
+
+    @Test
+    void shouldTellNotAllMapsAgainWhenATickFindsAWishUnderWay() {
+        comes("staying");
+        a.run(new Hub.NoInterest(comes("gone"), Set.of("gone")));
+        hubs.sent.clear();
+        tick();
+        assertTrue(hubs.sent.stream().noneMatch(Hub.Want.class::isInstance), hubs.sent::toString);
+        assertEquals(List.of("staying"), forwarded("staying", "gone"));
+    }
+
+    @Test
+    void shouldTellAllMapsToANodeOfAnEarlierVersion() {
+        comes("first");
+        Hub.Confirmed last = (Hub.Confirmed) hubs.sent.getLast();
+        a.run(new Hub.Confirmed(b.id, last.version(), last.born(), last.number(), last.clockMs(), last.ageMs(), false));
+        hubs.sent.clear();
+        comes("second");
+        assertEquals(Set.of("first", "second"), Set.copyOf(((Hub.Want) hubs.sent.getFirst()).maps()));
+    }
+
+    @Test
+    void shouldAskForWhatCameAndWentWhileAWishWasLost() {
+        Hubs.Listener first = comes("first", "gone");
+        hubs.losing = true;
+        Hubs.Listener second = comes("second");
+        Hubs.Listener third = comes("third");
+        a.run(new Hub.NoInterest(first, Set.of("gone")));
+        assertEquals(List.of(1L), comes("first").interests, "as it was promised before");
+        assertEquals(List.of(), second.interests);
+        hubs.losing = false;
+        tick();
+        assertEquals(List.of(1L), second.interests);
+        assertEquals(List.of(1L), third.interests);
+        assertEquals(List.of("first", "second", "third"), forwarded("first", "gone", "second", "third"));
+    }
+
+    @Test
+    void shouldAskForAllAgainWhenTheOtherHasForgottenIt() {
+        comes("first");
+        hubs.nowMs += 60_000;
+        b.run(new Hub.Tick());
+        Hubs.Listener second = comes("second");
+        assertEquals(List.of(), second.interests);
+        tick();
+        assertEquals(List.of(1L), second.interests);
+        assertEquals(List.of("first", "second"), forwarded("first", "second"));
+    }
+
+    @Test
+    void shouldKeepItsPromiseWhenAnEarlierAmendmentComesLate() {
+        a.run(new Hub.NoInterest(comes("m"), Set.of("m")));
+        hubs.sent.clear();
+        comes("other");
+        Hub.Amend without = (Hub.Amend) hubs.sent.getFirst();
+        comes("m");
+        hubs.sent.clear();
+        b.run(without);
+        assertEquals(List.of(), hubs.sent);
+        assertEquals(List.of("m"), forwarded("m"));
+    }
+}
