@@ -216,7 +216,7 @@ final class Following {
     /** An expected shipment is in the state. */
     List<Ask> reached(Replication.Shipment shipment, PartitionState state, long nowMs) {
         state.logs().reached(shipment.next());
-        hadState |= state.size() > 0; // from now on a frontier that passes may take what tells of a removal
+        hadState |= !state.isEmpty(); // from now on a frontier that passes may take what tells of a removal
         Source source = source(shipment.who());
         source.tries = 0;
         source.isKeptUpWith = !source.isWhole;
@@ -364,14 +364,13 @@ final class Following {
         if (source.phase == Phase.WAITING) {
             boolean isLive = own == ReplicaState.LIVE;
             // Without a position a tail that reaches back to the beginning will do, as that of one that is new.
-            source.phase =
-                    isLive || isKnown(source.sibling, state) || state.size() == 0 ? Phase.FOLLOWED : Phase.UNKNOWN;
+            source.phase = isLive || isKnown(source.sibling, state) || state.isEmpty() ? Phase.FOLLOWED : Phase.UNKNOWN;
             source.isWhole = !isLive;
             if (source.phase == Phase.FOLLOWED) {
                 return Optional.of(follow(source, state, nowMs));
             }
         }
-        if (source.phase == Phase.UNKNOWN && state.size() == 0) {
+        if (source.phase == Phase.UNKNOWN && state.isEmpty()) {
             state.logs().forget(source.sibling.storeId());
             hadState = false; // what it had is gone: a frontier that it missed took nothing that it could bring back
             isBehindFrontier = false;

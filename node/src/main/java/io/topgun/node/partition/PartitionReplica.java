@@ -32,6 +32,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 
 /** One replica of a partition: a thin persistent shell around {@link PartitionState}. */
 public final class PartitionReplica extends EventSourcedBehavior<PartitionReplica.Command, Event, PartitionState> {
@@ -75,9 +76,12 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
      * The digests of the maps; answered by {@link Roots}.
      *
      * @param digest of all maps of the one who asks, who needs to be told none if it is the same here
+     * @param buckets the same by {@link Slices#bucket}, for the same; null if all maps are to be told
      * @param after the name behind which to begin; empty for all
      */
-    public record ReadRoots(long tag, long digest, String after, int bytesMax, ActorRef<Roots> replyTo)
+    @SuppressWarnings("ArrayRecordComponent") // never changed and never compared
+    public record ReadRoots(
+            long tag, long digest, long @Nullable [] buckets, String after, int bytesMax, ActorRef<Roots> replyTo)
             implements Command {}
 
     /** A map's digests, the first {@code width} bytes of each; answered by {@link ReadReply.Digests}. */
@@ -188,23 +192,24 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     }
 
     private Effect<Event, PartitionState> onCommand(PartitionState state, Command command) {
+        Reader reader = new Reader(partition, state);
         return switch (command) {
             case Start start -> Effect().none();
             case Stop stop -> onStop(state);
             case Drain drain -> onDrain(state);
             case FrontierTick tick -> onFrontierTick(state);
             case Read read -> {
-                reader(state).read(read, reply -> {
+                reader.read(read, reply -> {
                     presence.told(read, reply);
                     ports.peers().reply(read.replyTo(), reply);
                 });
                 yield Effect().none();
             }
-            case ReadRoots read -> answer(read.replyTo(), reader(state).roots(read));
-            case ReadDigests read -> answer(read.replyTo(), reader(state).digests(read));
-            case ReadBuckets read -> answer(read.replyTo(), reader(state).buckets(read));
-            case ReadKeys read -> answer(read.replyTo(), reader(state).keys(read));
-            case PickCells pick -> answer(pick.replyTo(), reader(state).cells(pick));
+            case ReadRoots read -> answer(read.replyTo(), reader.roots(read));
+            case ReadDigests read -> answer(read.replyTo(), reader.digests(read));
+            case ReadBuckets read -> answer(read.replyTo(), reader.buckets(read));
+            case ReadKeys read -> answer(read.replyTo(), reader.keys(read));
+            case PickCells pick -> answer(pick.replyTo(), reader.cells(pick));
             case Submit submit -> {
                 presence.inbox().submit(submit.toApply(ports.peers()));
                 yield Effect().none();
@@ -319,17 +324,13 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
 
     private Effect<Event, PartitionState> onFrontierTick(PartitionState state) {
         // One that catches up has to be found behind its siblings' frontier.
-        if (!replicator.isLive() || ports.fault().isPresent() || state.size() == 0) {
+        if (!replicator.isLive() || ports.fault().isPresent() || state.isEmpty()) {
             return Effect().none();
         }
         long frontierMs = settings.frontierMs(ports.reachedMs());
         return state.isForgetting(frontierMs)
                 ? persist(List.of(new Event.FrontierAdvanced(frontierMs)), applied -> {})
                 : Effect().none();
-    }
-
-    private Reader reader(PartitionState state) {
-        return new Reader(partition, state);
     }
 
     private <T extends ClusterMessage> Effect<Event, PartitionState> answer(ActorRef<T> to, T reply) {

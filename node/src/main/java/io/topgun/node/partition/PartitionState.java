@@ -7,9 +7,7 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -20,7 +18,7 @@ import java.util.Set;
  * <p>Mutable and confined to its replica: a copy per change would cost more than everything else on the write path.
  */
 final class PartitionState {
-    private final Map<String, Slice> slices = new HashMap<>();
+    private final Slices slices;
     private final List<Dropped> dropped = new ArrayList<>();
     private final Logs logs = new Logs();
     private final CellCodec codec;
@@ -50,6 +48,7 @@ final class PartitionState {
     PartitionState(CellCodec codec, SipHash sip) {
         this.codec = codec;
         this.sip = sip;
+        this.slices = new Slices(codec, sip);
     }
 
     /** Number of the last change; one event is one change. */
@@ -71,8 +70,9 @@ final class PartitionState {
         return logs;
     }
 
+    /** Those that have entries here; good until the next change. */
     Set<String> maps() {
-        return Set.copyOf(slices.keySet());
+        return slices.maps();
     }
 
     /** Greatest time in any cell that came in. */
@@ -130,12 +130,9 @@ final class PartitionState {
         return seq == 0 || droppedSeq > seq;
     }
 
-    int size() {
-        int size = 0;
-        for (Slice slice : slices.values()) {
-            size += slice.size();
-        }
-        return size;
+    /** Whether it has no entries. */
+    boolean isEmpty() {
+        return slices.isEmpty();
     }
 
     /** Number of a map's entries. */
@@ -192,22 +189,12 @@ final class PartitionState {
 
     private void merge(Entry entry) {
         newestMs = Math.max(newestMs, entry.cell().newestMs());
-        Slice slice = slice(entry.map());
-        note(entry.map(), entry.key(), slice.merge(entry.key(), entry.cell(), seq, frontierMs), seq);
-        if (slice.size() == 0) {
-            slices.remove(entry.map());
-        }
+        note(entry.map(), entry.key(), slices.merge(entry, seq, frontierMs), seq);
     }
 
     private void drop(Repair.Address at) {
-        Slice slice = slices.get(at.map());
-        if (slice != null) {
-            // Nobody is told, so whoever was here before may have it.
-            slice.drop(at.key(), (key, kept, changedSeq) -> note(at.map(), key, kept, seq));
-            if (slice.size() == 0) {
-                slices.remove(at.map());
-            }
-        }
+        // Nobody is told, so whoever was here before may have it.
+        slices.drop(at, (map, key, kept, changedSeq) -> note(map, key, kept, seq));
     }
 
     /**
@@ -215,14 +202,12 @@ final class PartitionState {
      * have older entries, as if those had been removed.
      */
     boolean isForgetting(long ms) {
-        return ms > frontierMs && slices.values().stream().anyMatch(slice -> slice.isForgetting(ms));
+        return ms > frontierMs && slices.isForgetting(ms);
     }
 
     private void advanceFrontier(long ms) {
         frontierMs = Math.max(frontierMs, ms);
-        slices.forEach(
-                (map, slice) -> slice.prune(frontierMs, (key, kept, changedSeq) -> note(map, key, kept, changedSeq)));
-        slices.values().removeIf(slice -> slice.size() == 0);
+        slices.prune(frontierMs, this::note);
     }
 
     /**
@@ -262,10 +247,19 @@ final class PartitionState {
      * @param bytesMax the cut comes with the first change at which this is passed; one change is never split
      */
     Changes changesSince(Set<String> maps, long fromSeq, int bytesMax) {
+        List<Rows> read = new ArrayList<>(maps.size());
+        maps.forEach(map -> rows(map).ifPresent(read::add));
+        return changesSince(read, fromSeq, bytesMax);
+    }
+
+    /** The same of all maps. */
+    Changes changesSince(long fromSeq, int bytesMax) {
+        return changesSince(slices.changedBehind(fromSeq), fromSeq, bytesMax);
+    }
+
+    private Changes changesSince(List<? extends Rows> read, long fromSeq, int bytesMax) {
         PriorityQueue<Slice.Walk> walks = new PriorityQueue<>(Comparator.comparingLong(Slice.Walk::seq));
-        for (String map : maps) {
-            rows(map).ifPresent(rows -> addRest(rows.changedBehind(fromSeq), walks));
-        }
+        read.forEach(rows -> addRest(rows.changedBehind(fromSeq), walks));
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
         long upTo = fromSeq;
@@ -294,6 +288,11 @@ final class PartitionState {
         return Bounds.approximateBytes(entry.key(), entry.cell());
     }
 
+    /** As {@link Slices#digests}. */
+    long[] bucketDigests() {
+        return slices.digests();
+    }
+
     long[] digests(String map, int depth) {
         return rows(map).map(rows -> rows.digests(depth)).orElseGet(() -> new long[1 << (4 * depth)]);
     }
@@ -317,11 +316,6 @@ final class PartitionState {
         return Selection.of(name).map(selection -> new SelectedRows(selection, slice, codec));
     }
 
-    private Slice slice(String map) {
-        Slice slice = slices.get(map); // without a lambda, as there is mostly one
-        return slice != null ? slice : slices.computeIfAbsent(map, name -> new Slice(name, codec, sip));
-    }
-
     Optional<Cell> cell(String map, String key) {
         Slice slice = slices.get(map);
         return slice == null ? Optional.empty() : slice.cell(key);
@@ -330,7 +324,7 @@ final class PartitionState {
     /** What an incremental snapshot must carry: everything since the last one that is known to be stored. */
     Unsaved unsaved() {
         List<Slice.Changed> rows = new ArrayList<>();
-        for (Slice slice : slices.values()) {
+        for (Slice slice : slices.changedBehind(savedSeq)) {
             for (Slice.Walk walk = slice.changedBehind(savedSeq); walk.hasNext(); ) {
                 long changedSeq = walk.seq();
                 rows.add(new Slice.Changed(walk.next(), changedSeq));
@@ -367,7 +361,7 @@ final class PartitionState {
         rows.sort(Comparator.comparingLong(Slice.Changed::seq));
         for (Slice.Changed row : rows) {
             state.newestMs = Math.max(state.newestMs, row.entry().cell().newestMs());
-            state.slice(row.entry().map()).merge(row.entry().key(), row.entry().cell(), row.seq(), state.frontierMs);
+            state.slices.merge(row.entry(), row.seq(), state.frontierMs);
         }
         return state;
     }

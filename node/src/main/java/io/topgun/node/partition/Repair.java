@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * are never waited for: what only this replica has is for the sibling's own repair.
  */
 final class Repair {
+    /** To be told the digests of so many maps costs no more than to tell those of their buckets. */
+    private static final int FEW_MAPS = 64;
+
     /** What of the own cells is to be kept. */
     enum Keep {
         /** All: of replicas that were there all the time none knows better. */
@@ -113,9 +116,13 @@ final class Repair {
             }
             map = Optional.empty();
         }
-        askedDigest = Roots.digest(own);
+        long[] buckets = own.bucketDigests();
+        askedDigest = Roots.digest(buckets);
+        // With FRESH a map that is not told counts as one that the sibling lacks, so all have to be told.
+        boolean isByBuckets = keep == Keep.ALL && own.maps().size() > FEW_MAPS;
         int bytesMax = isLastPage ? 0 : asker.bytesMax(); // at the end nothing but the frontier counts
-        return new PartitionReplica.ReadRoots(tag, askedDigest, after, bytesMax, asker.rootsTo());
+        return new PartitionReplica.ReadRoots(
+                tag, askedDigest, isByBuckets ? buckets : null, after, bytesMax, asker.rootsTo());
     }
 
     private long frontierMs() {

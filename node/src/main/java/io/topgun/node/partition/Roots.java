@@ -1,14 +1,14 @@
 package io.topgun.node.partition;
 
-import io.topgun.crdt.Murmur3;
 import io.topgun.node.cluster.ClusterMessage;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
- * The digests of a replica's maps, for a sibling that compares: none if all are equal, else a run of them in the order of names.
+ * The digests of a replica's maps, for a sibling that compares: none if all are equal, else a run of those that may differ, in the order of names.
  *
  * @param seq of the replica when it answered
  * @param frontierMs at which it was pruned
@@ -32,12 +32,13 @@ public record Roots(
 
     /** The digests of as many of the maps as there is room for, at least one. */
     static Roots of(int partition, PartitionState state, PartitionReplica.ReadRoots read) {
-        long digest = digest(state);
+        long[] buckets = state.bucketDigests();
+        long digest = digest(buckets);
         List<Root> roots = new ArrayList<>();
         boolean more = false;
         if (digest != read.digest()) {
             long bytes = 0;
-            for (String map : new TreeSet<>(state.maps()).tailSet(read.after(), false)) {
+            for (String map : mayDiffer(state.maps(), buckets, read)) {
                 if (bytes > read.bytesMax()) {
                     more = true;
                     break;
@@ -50,18 +51,22 @@ public record Roots(
         return new Roots(read.tag(), partition, state.seq(), state.frontierMs(), state.originMs(), digest, roots, more);
     }
 
+    private static List<String> mayDiffer(Set<String> maps, long[] own, PartitionReplica.ReadRoots read) {
+        long[] theirs = read.buckets();
+        IntPredicate differs = bucket -> theirs == null || theirs.length != own.length || theirs[bucket] != own[bucket];
+        return maps.stream()
+                .filter(map -> differs.test(Slices.bucket(map)))
+                .filter(map -> map.compareTo(read.after()) > 0)
+                .sorted()
+                .toList();
+    }
+
     static Root root(PartitionState state, String map) {
         return new Root(map, state.digests(map, 0)[0], state.size(map));
     }
 
-    /** Digest of all maps of a state; equal exactly if the states have the same cells. */
-    static long digest(PartitionState state) {
-        long digest = 0;
-        ByteBuffer pair = ByteBuffer.allocate(2 * Long.BYTES);
-        for (String map : state.maps()) {
-            pair.putLong(0, Murmur3.hash(map)).putLong(Long.BYTES, state.digests(map, 0)[0]);
-            digest ^= Murmur3.hash(pair.array(), 0, pair.capacity());
-        }
-        return digest;
+    /** Digest of all maps of a state, from those of their buckets; equal exactly if the states have the same cells. */
+    static long digest(long[] buckets) {
+        return Arrays.stream(buckets).reduce(0, (a, b) -> a ^ b);
     }
 }

@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,14 @@ final class RowTable {
         }
     }
 
+    /** Rows one after the other. */
+    @FunctionalInterface
+    interface Scan {
+        /** Null behind the last. */
+        @Nullable
+        Row next();
+    }
+
     RowTable(SipHash sip) {
         this.sip = sip;
     }
@@ -92,6 +101,23 @@ final class RowTable {
         }
         found = at;
         return at.after;
+    }
+
+    /** The rows with such a cell that were last changed behind a number, oldest first; good until the next change. */
+    Scan behind(long seq, Predicate<Cell> which) {
+        return new Scan() {
+            private @Nullable Row rest = firstBehind(seq);
+
+            @Override
+            public @Nullable Row next() {
+                Row row = rest;
+                while (row != null && !which.test(row.cell)) {
+                    row = row.after;
+                }
+                rest = row == null ? null : row.after;
+                return row;
+            }
+        };
     }
 
     /** Slots of the table: a power of two, at least as many as rows, and at most four times as many. */

@@ -8,10 +8,7 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Selection;
 import java.util.Set;
 
-/**
- * The entries of a map's share that are selected. Each question looks at all of the share: it is a part of one in 271, and to keep an
- * index of what somebody may ask for would cost every write.
- */
+/** The entries of a map's share that are selected. */
 final class SelectedRows implements Rows {
     private final Selection selection;
     private final Slice share;
@@ -25,13 +22,12 @@ final class SelectedRows implements Rows {
 
     @Override
     public Slice.Walk changedBehind(long fromSeq) {
-        return share.changedBehind(fromSeq, selection.name(), selection::has);
+        return share.changedBehind(fromSeq, selection);
     }
 
     @Override
     public boolean mayHaveLost(long fromSeq) {
-        return share.changedBehind(fromSeq, selection.name(), cell -> !selection.has(cell))
-                .hasNext();
+        return share.hasOthersBehind(fromSeq, selection);
     }
 
     @Override

@@ -8,10 +8,12 @@ import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Entry;
+import io.topgun.protocol.Selection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,19 +22,38 @@ import org.jspecify.annotations.Nullable;
  * <p>That order is what makes a position cheap: everything behind sequence number {@code n} is a suffix, so a resuming client, a
  * new one, a slow one and the incremental snapshot all read "what changed since", at the cost of what changed.
  *
- * <p>Digests are there from the first time that somebody asks for them: a replica that starts would else compute those of states that
- * the next event replaces.
+ * <p>Unless its rows are few, digests are kept from the first time that somebody asks for them: a replica that starts would else compute those of states that
+ * the next event replaces. So is an index, for the fields that somebody selects by.
  */
 final class Slice implements Rows {
+    /** So many rows are looked at for each question, and nothing is kept for that: there may be millions of such slices. */
+    private static final int FEW = 32;
+
+    /** Clients choose what they select by. */
+    private static final int INDEXES_MAX = 4;
+
     private final String map;
     private final CellCodec codec;
     private final RowTable rows;
     private @Nullable DigestTree digests;
+    /** The one that was asked last comes first. */
+    private List<FieldIndex> indexes = List.of();
+
+    private long changedSeq;
 
     Slice(String map, CellCodec codec, SipHash sip) {
         this.map = map;
         this.codec = codec;
         this.rows = new RowTable(sip);
+    }
+
+    String map() {
+        return map;
+    }
+
+    /** Number of the last change that merged something. */
+    long changedSeq() {
+        return changedSeq;
     }
 
     int size() {
@@ -45,6 +66,7 @@ final class Slice implements Rows {
 
     /** Merges a cell into its entry, whichever kind it has, which becomes the newest of the slice, and leaves of it what the frontier leaves. */
     Kept merge(String key, Cell cell, long seq, long frontierMs) {
+        changedSeq = seq;
         int hash = rows.hash(key);
         RowTable.Row row = rows.find(key, hash);
         Cell merged = row == null ? cell : Kinds.merge(row.cell(), cell);
@@ -64,6 +86,7 @@ final class Slice implements Rows {
 
     /** Leaves of every entry what the frontier leaves; what loses anything is told by its key, what is gone and when it last changed. */
     void prune(long frontierMs, Losses losses) {
+        indexes = List.of(); // or one that nobody asks any more would keep the keys of what is forgotten
         for (RowTable.Row row = rows.first(); row != null; row = row.after()) {
             Optional<Cell> rest = row.cell().pruned(frontierMs);
             Kept kept = Kept.of(row.cell(), rest);
@@ -142,39 +165,61 @@ final class Slice implements Rows {
         }
     }
 
-    private DigestTree tree() {
-        if (digests == null) {
-            for (RowTable.Row row = rows.first(); row != null; row = row.after()) {
-                rows.replace(row, row.cell(), codec.hash(row.key, row.cell()));
-            }
-            digests = DigestTree.of(rows.size(), this::hashes);
-        }
-        return digests;
-    }
-
     private static int bucketBits(String key) {
         return Partitions.bucketBits(Murmur3.hash(key));
     }
 
     private void hashes(DigestTree.Sink sink) {
         for (RowTable.Row row = rows.first(); row != null; row = row.after()) {
-            sink.accept(bucketBits(row.key), row.digest());
+            sink.accept(bucketBits(row.key), digest(row));
         }
+    }
+
+    private long digest(RowTable.Row row) {
+        if (row.digest() == RowTable.NO_DIGEST) {
+            rows.replace(row, row.cell(), codec.hash(row.key, row.cell()));
+        }
+        return row.digest();
     }
 
     @Override
     public long[] digests(int depth) {
-        return tree().digests(depth, this::hashes);
+        DigestTree tree = digests != null ? digests : DigestTree.of(rows.size(), this::hashes);
+        digests = rows.size() > FEW ? tree : null;
+        return tree.digests(depth, this::hashes);
     }
 
     @Override
     public Walk changedBehind(long fromSeq) {
-        return changedBehind(fromSeq, map, cell -> true);
+        return new Walk(map, rows.behind(fromSeq, cell -> true));
     }
 
-    /** Some of the entries changed behind {@code fromSeq}, oldest first, as those of a map of this name. */
-    Walk changedBehind(long fromSeq, String name, Predicate<Cell> which) {
-        return new Walk(name, rows.firstBehind(fromSeq), which);
+    /** The same of a selection, under its name. */
+    Walk changedBehind(long fromSeq, Selection selection) {
+        // What has changed lately is found sooner than an index is made.
+        boolean isIndexed =
+                rows.size() > FEW && (fromSeq == 0 || indexes.stream().anyMatch(one -> one.isFor(selection)));
+        return new Walk(
+                selection.name(),
+                isIndexed ? index(selection).behind(fromSeq, selection) : rows.behind(fromSeq, selection::has));
+    }
+
+    private FieldIndex index(Selection selection) {
+        List<FieldIndex> kept = new ArrayList<>(indexes);
+        kept.removeIf(FieldIndex::isWorn);
+        FieldIndex index = kept.stream()
+                .filter(one -> one.isFor(selection))
+                .findFirst()
+                .orElseGet(() -> new FieldIndex(selection.fields(), rows));
+        kept.remove(index);
+        kept.addFirst(index);
+        indexes = List.copyOf(kept.subList(0, Math.min(kept.size(), INDEXES_MAX)));
+        return index;
+    }
+
+    /** Whether an entry that has changed behind a number is not one of a selection. */
+    boolean hasOthersBehind(long fromSeq, Selection selection) {
+        return rows.behind(fromSeq, cell -> !selection.has(cell)).next() != null;
     }
 
     /** What was removed is there as long as its removal is. */
@@ -186,20 +231,13 @@ final class Slice implements Rows {
     /** Goes through entries in the order of their last change; good until the next one. */
     static final class Walk {
         private final String map;
-        private final Predicate<Cell> which;
+        private final RowTable.Scan rest;
         private RowTable.@Nullable Row next;
 
-        private Walk(String map, RowTable.@Nullable Row first, Predicate<Cell> which) {
+        private Walk(String map, RowTable.Scan rows) {
             this.map = map;
-            this.which = which;
-            this.next = first;
-            skip();
-        }
-
-        private void skip() {
-            while (next != null && !which.test(next.cell())) {
-                next = next.after();
-            }
+            this.rest = rows;
+            this.next = rows.next();
         }
 
         boolean hasNext() {
@@ -213,19 +251,17 @@ final class Slice implements Rows {
 
         Entry next() {
             RowTable.Row row = Objects.requireNonNull(next);
-            next = row.after();
-            skip();
+            next = rest.next();
             return new Entry(map, row.key, row.cell());
         }
     }
 
     @Override
     public void inBuckets(Set<Integer> buckets, int depth, BucketVisitor visitor) {
-        tree(); // each row has its digest then
         for (RowTable.Row row = rows.first(); row != null; row = row.after()) {
             int bucket = Partitions.bucket(bucketBits(row.key), depth);
             if (buckets.contains(bucket)) {
-                visitor.visit(bucket, new Entry(map, row.key, row.cell()), row.digest());
+                visitor.visit(bucket, new Entry(map, row.key, row.cell()), digest(row));
             }
         }
     }

@@ -1,6 +1,8 @@
 package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -125,8 +127,24 @@ class ClusterMessagesTest {
         Object back = ofEarlierVersion(
                 "io.topgun.node.hub.Hub$Confirmed",
                 fields -> assertEquals(
-                        4, fields.remove(List.of("clockMs", "ageMs")).size()));
-        assertTrue(back.toString().endsWith("clockMs=0, ageMs=0]"), back::toString);
+                        4,
+                        fields.remove(List.of("clockMs", "ageMs", "takesAmendments"))
+                                .size()));
+        assertTrue(back.toString().endsWith("clockMs=0, ageMs=0, takesAmendments=false]"), back::toString);
+    }
+
+    @Test
+    void shouldReadWhatANodeOfAnEarlierVersionTellsOfItself() throws Exception {
+        Object back =
+                ofEarlierVersion("io.topgun.node.cluster.Told", fields -> assertNotNull(fields.remove("leavers")));
+        assertTrue(back.toString().endsWith("leavers=[]]"), back::toString);
+    }
+
+    @Test
+    void shouldReadAQuestionForDigestsOfAnEarlierVersionThatTellsNoBuckets() throws Exception {
+        Object back = ofEarlierVersion(
+                PartitionReplica.ReadRoots.class.getName(), fields -> assertNotNull(fields.remove("buckets")));
+        assertNull(((PartitionReplica.ReadRoots) back).buckets());
     }
 
     /** A message without some of its fields: nodes are upgraded one after the other. */
@@ -135,7 +153,8 @@ class ClusterMessagesTest {
         Serialization serialization = SerializationExtension.get(Adapter.toClassic(SYSTEM));
         Serializer serializer = serialization.findSerializerFor(message);
         CBORMapper cbor = new CBORMapper();
-        ObjectNode fields = (ObjectNode) cbor.readTree(serializer.toBinary(message));
+        ObjectNode fields =
+                (ObjectNode) cbor.readTree(serialization.serialize(message).get());
         change.accept(fields);
         return serialization
                 .deserialize(

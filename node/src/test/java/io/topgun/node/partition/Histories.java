@@ -142,6 +142,13 @@ final class Histories {
         return merged(List.of(new Entry(map, key, cell)));
     }
 
+    /** So many values in a map, which no history touches. */
+    static Event.Merged lasting(String map, int keys) {
+        return merged(IntStream.range(0, keys)
+                .mapToObj(key -> new Entry(map, "lasting" + key, value(EPOCH, 1)))
+                .toList());
+    }
+
     /** A value of a few bytes, written at a time by one writer. */
     static ValueCell value(long ms, int value) {
         return ValueCell.set(Stamp.of(ms, 0, "w"), new byte[] {(byte) value}, Life.FOREVER);
@@ -166,6 +173,11 @@ final class Histories {
     /** Whether an entry would add nothing to a state. */
     static boolean has(PartitionState state, Entry entry) {
         return state.arrive(List.of(entry), true).effects().isEmpty();
+    }
+
+    /** Entries of all maps. */
+    static int size(PartitionState state) {
+        return state.maps().stream().mapToInt(state::size).sum();
     }
 
     /** Every cell by its place. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.topgun.protocol.Entry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import net.jqwik.api.Arbitraries;
@@ -35,7 +36,7 @@ class PartitionStateLawsTest {
         PartitionLaws.Run run = LAWS.run(history);
         assertEquals(run.content(maps), PartitionLaws.read(run.state, maps));
         assertEquals(run.events.size(), run.state.seq());
-        assertEquals(run.content(MAPS).size(), run.state.size());
+        assertEquals(run.content(MAPS).size(), Histories.size(run.state));
     }
 
     @Property(tries = 300)
@@ -61,7 +62,13 @@ class PartitionStateLawsTest {
     void digestsAreTheSameWhetherTheyWereAskedForBeforeOrNot(@ForAll("histories") List<Histories.Step> history) {
         PartitionState asked = Histories.state();
         PartitionState notAsked = Histories.state();
-        for (Event event : LAWS.run(history).events) {
+        List<Event> events = new ArrayList<>(LAWS.run(history).events);
+        // Of the first map no tree is kept, of the second one now and then, of the third one always.
+        events.addAll(0, List.of(Histories.lasting("b", 30), Histories.lasting("c", 40)));
+        events.add(
+                events.size() / 2 + 1,
+                new Event.Repaired(List.of(new Repair.Address("c", "lasting0")), List.of(), new byte[0]));
+        for (Event event : events) {
             asked.apply(event);
             notAsked.apply(event);
             MAPS.forEach(map -> asked.digests(map, 0));

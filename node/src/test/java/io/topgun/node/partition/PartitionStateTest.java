@@ -154,7 +154,7 @@ class PartitionStateTest {
     @Test
     void shouldNotChangeTheStateWhenItDecides() {
         decide(op(1, "k", value(5, 1)));
-        assertEquals(0, state.size());
+        assertEquals(0, Histories.size(state));
         assertEquals(0, state.seq());
     }
 
@@ -347,7 +347,7 @@ class PartitionStateTest {
     void shouldForgetAtOnceWhatAnOldOperationRemoves() {
         state.apply(merged("m", "k", value(5, 1))).apply(new Event.FrontierAdvanced(100));
         state.apply(merged(decide(op(1, "k", removed(50))).effects()));
-        assertEquals(0, state.size());
+        assertEquals(0, Histories.size(state));
         assertFalse(state.isGood(Cursor.at(2)), "who has the value must not miss that it went");
         assertTrue(state.isGood(Cursor.at(3)));
     }

@@ -1,5 +1,6 @@
 package io.topgun.node.partition;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,6 +57,12 @@ class RepairLawsTest {
             @ForAll("ways") Way way) {
         Sides sides = new Sides();
         Random random = new Random(way.seed());
+        if (random.nextInt(4) == 0) { // so many maps that they are compared by buckets
+            List<Entry> many = IntStream.range(0, 70)
+                    .mapToObj(map -> new Entry("m" + map, "k", Histories.value(1, 1)))
+                    .toList();
+            List.of(sides.source, sides.own).forEach(side -> sides.apply(side, Histories.merged(many)));
+        }
         common.forEach(sides::writeBoth);
         distribute(there, random, step -> sides.write(sides.source, step), sides);
         distribute(here, random, step -> sides.write(sides.own, step), sides);
@@ -178,7 +185,7 @@ class RepairLawsTest {
         there.forEach(step -> sides.write(sides.source, step));
         sides.repair(Repair.Keep.FRESH, way.bytesMax(), way.lossEvery(), new Random(way.seed()));
         assertEquals(sides.sourceAt.getLast().content(), sides.ownCopy.content());
-        assertEquals(Roots.digest(sides.source), Roots.digest(sides.own));
+        assertArrayEquals(sides.source.bucketDigests(), sides.own.bucketDigests());
     }
 
     @Property(tries = 400)
@@ -233,7 +240,7 @@ class RepairLawsTest {
         sides.apply(sides.source, Histories.merged(changed));
         changed.removeAll(new HashSet<>(cells));
         sides.repair(Repair.Keep.ALL, ENOUGH, NEVER, random);
-        assertEquals(Roots.digest(sides.source), Roots.digest(sides.own));
+        assertArrayEquals(sides.source.bucketDigests(), sides.own.bucketDigests());
         long least = Sides.cellBytes(changed);
         assertTrue(sides.bytes <= 1.5 * least, sides.bytes + " bytes for cells of " + least);
     }
@@ -248,7 +255,7 @@ class RepairLawsTest {
         sides.apply(sides.source, cells);
         sides.apply(sides.source, Histories.merged(List.of(text("k5", 200, random))));
         sides.repair(Repair.Keep.ALL, ENOUGH, NEVER, random);
-        assertEquals(Roots.digest(sides.source), Roots.digest(sides.own));
+        assertArrayEquals(sides.source.bucketDigests(), sides.own.bucketDigests());
         assertTrue(sides.bytes <= 4_096, sides.bytes + " bytes");
     }
 

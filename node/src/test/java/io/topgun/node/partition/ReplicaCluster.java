@@ -192,7 +192,7 @@ final class ReplicaCluster implements AutoCloseable {
         }
 
         long originMs() {
-            return this.<Roots>ask(replyTo -> new PartitionReplica.ReadRoots(0, 0, "", 0, replyTo))
+            return this.<Roots>ask(replyTo -> new PartitionReplica.ReadRoots(0, 0, null, "", 0, replyTo))
                     .originMs();
         }
 

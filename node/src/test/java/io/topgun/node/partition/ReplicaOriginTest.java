@@ -118,14 +118,14 @@ class ReplicaOriginTest {
         replicas.settle();
         part.start();
         part.write("own", value(420, 1));
-        while (!Histories.content(whole.state).containsKey("m/own") || part.state.size() < 5) {
+        while (!Histories.content(whole.state).containsKey("m/own") || Histories.size(part.state) < 5) {
             replicas.deliver(0);
         }
         whole.stop();
         replicas.settle();
         replicas.pass(3_600_000);
         assertEquals(ReplicaState.LIVE, part.own());
-        assertTrue(part.state.size() < 50);
+        assertTrue(Histories.size(part.state) < 50);
         if (wasBack) {
             part.write("later", value(910, 1));
             whole.start();
@@ -139,7 +139,7 @@ class ReplicaOriginTest {
         whole.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertTrue(machine.state.size() > 50, machine.state.size() + " entries");
+            assertTrue(Histories.size(machine.state) > 50, Histories.size(machine.state) + " entries");
         }
     }
 
@@ -188,7 +188,7 @@ class ReplicaOriginTest {
         }
         replicas.settle();
         part.start();
-        while (part.state.size() < 5) {
+        while (Histories.size(part.state) < 5) {
             replicas.deliver(0);
         }
         part.stop();

@@ -144,7 +144,7 @@ class ReturningReplicaTest {
         away.write("gone", removed(200));
         away.advanceFrontier(300);
         replicas.settle();
-        assertEquals(0, away.state.size());
+        assertEquals(0, Histories.size(away.state));
         away.stop();
         there.write("k", value(900, 1));
         there.advanceFrontier(800);
@@ -268,7 +268,7 @@ class ReturningReplicaTest {
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
             assertFalse(Histories.content(machine.state).containsKey("m/gone"));
-            assertEquals(21, machine.state.size());
+            assertEquals(21, Histories.size(machine.state));
         }
     }
 
@@ -288,7 +288,7 @@ class ReturningReplicaTest {
         if (wasWrittenTo) {
             copying.write("own", value(400, 1));
         }
-        while (copying.state.size() < 5) {
+        while (Histories.size(copying.state) < 5) {
             replicas.deliver(0);
         }
         assertEquals(ReplicaState.NEW, copying.own());
@@ -299,7 +299,7 @@ class ReturningReplicaTest {
         while (copying.own() != ReplicaState.LIVE) {
             replicas.deliver(0);
         }
-        assertEquals(wasWrittenTo ? 21 : 20, copying.state.size());
+        assertEquals(wasWrittenTo ? 21 : 20, Histories.size(copying.state));
         replicas.settle();
         copying.stop();
         copying.start();

@@ -138,6 +138,7 @@ final class Sides {
     /** As the protocol writes them, without what every message has. */
     private static long questionBytes(PartitionReplica.Command question) {
         return switch (question) {
+            case PartitionReplica.ReadRoots read -> read.buckets() == null ? 0 : (long) Long.BYTES * Slices.BUCKETS;
             case PartitionReplica.ReadKeys read -> 3L * read.buckets().size();
             case PartitionReplica.PickCells pick -> prefixBytes(pick.buckets(), pick.width());
             case PartitionReplica.ReadBuckets read -> 3L * read.buckets().size();

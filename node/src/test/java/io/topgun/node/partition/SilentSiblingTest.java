@@ -43,6 +43,6 @@ class SilentSiblingTest {
         replicas.deliverAll();
 
         assertEquals(List.of(Level.REPLICATED), reached);
-        assertEquals(writer.state.size(), replicas.machines.getLast().state.size());
+        assertEquals(Histories.size(writer.state), Histories.size(replicas.machines.getLast().state));
     }
 }
