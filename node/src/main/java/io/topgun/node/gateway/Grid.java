@@ -5,8 +5,10 @@ import io.topgun.node.hub.Subscriber;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
+import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.Position;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,6 +44,9 @@ interface Grid {
      * here. For the same readers as {@link #endsWith}.
      */
     Optional<SharedChunk> recent(Source source, int partition, Set<String> maps, Cursor from);
+
+    /** The same if it is known here to have no entry of these maps; else no answer. */
+    List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from);
 
     void interest(Subscriber subscriber, long tag, Set<String> maps);
 

@@ -11,9 +11,11 @@ import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.Peers;
+import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Position;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -98,20 +100,23 @@ public final class NodeGrid implements Grid {
 
     @Override
     public boolean endsWith(Source source, int partition, long seq) {
-        return source.ref() == 0
-                && ports.replicas()
-                        .readable(partition)
-                        .filter(replica -> replica.head().is(seq))
-                        .isPresent();
+        return here(source, partition).filter(replica -> replica.head().is(seq)).isPresent();
     }
 
     @Override
     public Optional<SharedChunk> recent(Source source, int partition, Set<String> maps, Cursor from) {
-        return source.ref() == 0
-                ? ports.replicas()
-                        .readable(partition)
-                        .flatMap(replica -> replica.recent().find(maps, from))
-                : Optional.empty();
+        return here(source, partition).flatMap(replica -> replica.recent().find(maps, from));
+    }
+
+    @Override
+    public List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from) {
+        return here(source, partition)
+                .map(replica -> replica.head().ofAbsent(partition, maps, from))
+                .orElse(List.of());
+    }
+
+    private Optional<LocalReplicas.Live> here(Source source, int partition) {
+        return source.ref() == 0 ? ports.replicas().readable(partition) : Optional.empty();
     }
 
     @Override

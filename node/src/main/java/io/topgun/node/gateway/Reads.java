@@ -263,9 +263,7 @@ final class Reads {
     }
 
     private void onReadToBegin(CatchUp catchUp, ReadReply reply, int ref) {
-        if (!catchUp.isUnchanged(reply)) {
-            outbox.add(CatchUp.toMessage(catchUp.subId(), reply, ref));
-        }
+        tell(catchUp, reply, ref);
         boolean done = questions.isDone(reply, catchUp.maps().size());
         if (reply instanceof ReadReply.Chunk chunk && chunk.more()) {
             questions.hold(new Question(chunk.partition(), new Purpose.Begin(catchUp, chunk.next())));
@@ -336,21 +334,31 @@ final class Reads {
             return;
         }
         Cursor from = catchUp.start(partition, source.get(), grid);
-        Optional<SharedChunk> shared =
-                catchUp.mayTrustLogs() ? grid.recent(source.get(), partition, catchUp.maps(), from) : Optional.empty();
-        shared.ifPresentOrElse(
-                chunk -> beginWith(catchUp, chunk),
-                () -> ask(new Question(partition, new Purpose.Begin(catchUp, from))));
+        if (catchUp.mayTrustLogs() && tellUnasked(catchUp, partition, source.get(), from)) {
+            catchUp.done(partition);
+            endIfDone(catchUp);
+        } else {
+            ask(new Question(partition, new Purpose.Begin(catchUp, from)));
+        }
     }
 
-    /** What the replica has told others is no question. */
-    private void beginWith(CatchUp catchUp, SharedChunk shared) {
-        ReadReply.Chunk chunk = shared.chunk();
-        if (!catchUp.isUnchanged(chunk)) {
-            outbox.add(CatchUp.toMessage(catchUp.subId(), chunk, 0), shared.block());
+    /** That the replica has nothing of the maps is no question, nor what it has told others; whether it is either. */
+    private boolean tellUnasked(CatchUp catchUp, int partition, Source source, Cursor from) {
+        List<ReadReply> replies = grid.ofAbsent(source, partition, catchUp.maps(), from);
+        if (!replies.isEmpty()) {
+            replies.forEach(reply -> tell(catchUp, reply, 0));
+            return true;
         }
-        catchUp.done(chunk.partition());
-        endIfDone(catchUp);
+        Optional<SharedChunk> shared = grid.recent(source, partition, catchUp.maps(), from);
+        shared.filter(one -> !catchUp.isUnchanged(one.chunk()))
+                .ifPresent(one -> outbox.add(CatchUp.toMessage(catchUp.subId(), one.chunk(), 0), one.block()));
+        return shared.isPresent();
+    }
+
+    private void tell(CatchUp catchUp, ReadReply reply, int ref) {
+        if (!catchUp.isUnchanged(reply)) {
+            outbox.add(CatchUp.toMessage(catchUp.subId(), reply, ref));
+        }
     }
 
     private void askBehind(int partition, Cursor from, long clientSeq) {

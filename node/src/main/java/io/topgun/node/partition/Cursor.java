@@ -19,6 +19,11 @@ public record Cursor(long seq, long droppedSeq) {
         return new Cursor(seq, -1);
     }
 
+    /** Whether a reader can go on from here in a log that ends at one number, and has dropped changes up to another. */
+    boolean isGoodAt(long endSeq, long droppedThere) {
+        return seq >= 0 && seq <= endSeq && (seq >= droppedThere || droppedSeq >= droppedThere);
+    }
+
     /** Whether it was kept elsewhere; who only reads on is told of all that changed since. */
     boolean isKept() {
         return droppedSeq < 0;

@@ -75,6 +75,11 @@ final class PartitionState {
         return slices.maps();
     }
 
+    /** Has all of them. */
+    MapFilter mapFilter() {
+        return slices.filter();
+    }
+
     /** Greatest time in any cell that came in. */
     long newestMs() {
         return newestMs;
@@ -225,9 +230,7 @@ final class PartitionState {
 
     /** Whether a reader can go on from there: it was there, and nothing that it has not got was dropped since it began. */
     boolean isGood(Cursor cursor) {
-        return cursor.seq() >= 0
-                && cursor.seq() <= seq
-                && (cursor.seq() >= droppedSeq || cursor.droppedSeq() >= droppedSeq);
+        return cursor.isGoodAt(seq, droppedSeq);
     }
 
     /** Whether a reader of these maps can: who kept a position may have entries that are not selected any more. */

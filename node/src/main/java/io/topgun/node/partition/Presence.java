@@ -32,7 +32,7 @@ final class Presence {
     /** Its log ends with this state's last change. Told before anybody is told of the change. */
     void reached(PartitionState state) {
         if (state.isGood(Cursor.at(state.seq()))) {
-            live.head().moveTo(state.seq(), state.seenSeq());
+            live.head().moveTo(state);
         }
         live.recent().clear();
     }

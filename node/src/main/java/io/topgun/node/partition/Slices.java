@@ -29,6 +29,7 @@ final class Slices {
     private long @Nullable [] digests;
 
     private long digestedSeq;
+    private MapFilter filter = new MapFilter(List.of());
 
     /** Who is told what entries lost. */
     @FunctionalInterface
@@ -55,11 +56,18 @@ final class Slices {
         return Collections.unmodifiableSet(byMap.keySet());
     }
 
+    /** Has those that are here now, whatever changes. */
+    MapFilter filter() {
+        return filter;
+    }
+
     /** As {@link Slice#merge}; the number is no less than any before, and greater than those before the digests were last told. */
     Slice.Kept merge(Entry entry, long seq, long frontierMs) {
         Slice slice = byMap.get(entry.map());
         if (slice == null) {
             slice = new Slice(entry.map().intern(), codec, sip); // one name for all partitions
+            filter = filter.isFull() ? new MapFilter(byMap.keySet()) : filter;
+            filter.add(slice.map());
         } else if (digests != null && slice.changedSeq() <= digestedSeq) {
             toggle(slice, digests);
         }

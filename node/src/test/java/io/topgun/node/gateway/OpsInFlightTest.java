@@ -13,6 +13,7 @@ import io.topgun.node.hub.Subscriber;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
+import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
@@ -72,6 +73,11 @@ class OpsInFlightTest {
 
         @Override
         public Optional<SharedChunk> recent(Source source, int partition, Set<String> maps, Cursor from) {
+            throw new AssertionError("operations read nothing");
+        }
+
+        @Override
+        public List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from) {
             throw new AssertionError("operations read nothing");
         }
 

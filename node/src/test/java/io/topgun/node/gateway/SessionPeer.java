@@ -51,6 +51,8 @@ final class SessionPeer {
     Ends ends = (source, partition, seq) -> false;
     /** What others were told. */
     Recently recent = (source, partition, from) -> Optional.empty();
+    /** What is known of a partition without a question. */
+    Absent absent = (source, partition, from) -> List.of();
     /** What the hub does with the interest that it is told. */
     LongConsumer told = this::tellInterest;
 
@@ -64,6 +66,12 @@ final class SessionPeer {
     @FunctionalInterface
     interface Recently {
         Optional<ReadReply.Chunk> of(Source source, int partition, Cursor from);
+    }
+
+    /** What who reads a partition from a cursor is told, if it has nothing of the maps. */
+    @FunctionalInterface
+    interface Absent {
+        List<ReadReply> of(Source source, int partition, Cursor from);
     }
 
     SessionPeer(int frameBytes, int outboxBytesMax, int readsMax) {
@@ -201,6 +209,11 @@ final class SessionPeer {
         @Override
         public Optional<SharedChunk> recent(Source source, int partition, Set<String> maps, Cursor from) {
             return recent.of(source, partition, from).map(chunk -> new SharedChunk(maps, from, chunk));
+        }
+
+        @Override
+        public List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from) {
+            return absent.of(source, partition, from);
         }
 
         @Override

@@ -114,6 +114,8 @@ class SessionResumeTest {
     void shouldAskTheReplicasForASelectionThoughTheLogsEndAsTheClientLeftThem() {
         tellEverybodyTheSame();
         peer.ends = (source, partition, seq) -> seq == 5;
+        peer.absent = (source, partition, from) ->
+                List.of(new ReadReply.Chunk(-1, partition, Cursor.at(9), false, List.of(), 0));
         Map<Integer, Position> positions = everywhere(new Position(SessionPeer.STORE, SessionPeer.INCARNATION, 5));
         peer.subscribe(1, List.of("m?{\"a\":1}"), positions);
         assertEquals(List.of(0, 1, 2, 3), askedPartitions());
@@ -127,6 +129,19 @@ class SessionResumeTest {
     private static Message.Snapshot snapshot(int partition) {
         return new Message.Snapshot(
                 1, partition, 0, 9, false, List.of(entry("m", "k" + partition, 1)), OptionalLong.of(700));
+    }
+
+    @Test
+    void shouldAskOnlyThePartitionsThatMayHaveSomethingOfAMap() {
+        peer.absent = (source, partition, from) -> partition == 7
+                ? List.of()
+                : List.of(new ReadReply.Chunk(-1, partition, Cursor.at(9), false, List.of(), 0));
+        peer.subscribe(1, List.of("m"), Map.of());
+        assertEquals(Partitions.COUNT - 1, peer.pollAll().size());
+        assertEquals(List.of(7), askedPartitions());
+        long tag = ((PartitionReplica.Read) peer.asked.removeFirst().question()).tag();
+        peer.session.onRead(new ReadReply.Chunk(tag, 7, Cursor.at(9), false, List.of(entry("m", "k7", 1)), 700));
+        assertEquals(List.of(snapshot(7), new Message.Synced(1)), peer.pollAll());
     }
 
     @Test

@@ -113,6 +113,11 @@ class SourceSwitchLawsTest {
                     othersReadTheSame && source.ref() == 0 && partition < PARTITIONS && from.seq() >= 0
                             ? Optional.of(toTheEnd(partition, from))
                             : Optional.empty();
+            peer.absent = (source, partition, from) -> source.ref() == 0
+                            && partition < PARTITIONS
+                            && logs[partition][0].keys.isEmpty()
+                    ? List.of(from.seq() < 0 ? digests(-1, partition, logs[partition][0]) : toTheEnd(partition, from))
+                    : List.of();
             peer.told = tag -> untold.add(new Told.Interest(tag));
             client.subscribe();
             answerTheEmpty();

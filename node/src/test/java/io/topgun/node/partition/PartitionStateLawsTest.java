@@ -74,7 +74,9 @@ class PartitionStateLawsTest {
             MAPS.forEach(map -> asked.digests(map, 0));
         }
         for (String map : MAPS) {
-            assertArrayEquals(notAsked.digests(map, 2), asked.digests(map, 2), map);
+            for (int depth = 0; depth <= 2; depth++) { // the last is deeper than any tree here
+                assertArrayEquals(notAsked.digests(map, depth), asked.digests(map, depth), map);
+            }
             asked.inBuckets(
                     map,
                     0,
