@@ -75,7 +75,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
             NodeId to, NodeId who, long version, List<Integer> partitions, List<String> maps, ActorRef<Command> replyTo)
             implements Command, ClusterMessage {}
 
-    /** It wants that, and the maps that it wanted under the version {@code base} but for some; answered like a {@link Want}. */
+    /** It wants that, and the maps that it wanted under the version {@code base} but for some; answered like a {@link Still}. */
     record Amend(long base, Want want, List<String> without) implements Command, ClusterMessage {}
 
     /** It still wants what it wanted; answered like a {@link Want}. */

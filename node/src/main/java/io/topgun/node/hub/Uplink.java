@@ -65,7 +65,7 @@ final class Uplink {
      *
      * @param changed the maps that may have come to be wanted, or ceased to be, since the last call
      */
-    boolean wish(long version, BitSet partitions, Set<String> wanted, Set<String> changed) {
+    boolean wishFor(long version, BitSet partitions, Set<String> wanted, Set<String> changed) {
         touched.addAll(wish.version() == 0 ? wanted : changed);
         if (!isConfirmed()) {
             return false;
@@ -125,11 +125,13 @@ final class Uplink {
 
     /** The other hub knows a wish, and has sent so many bundles since it took our first one, at {@code bornThere}. */
     Arrival onConfirmed(long version, long bornThere, long sent) {
+        boolean wasVoid = promised.isEmpty();
         if (version == wish.version() || version < confirmedVersion) { // the latter has forgotten us, or begun anew
             promised = version == wish.version() ? wish.partitions() : new BitSet();
             confirmedVersion = version;
         }
-        if (born != bornThere) {
+        // An earlier wish that came late may have begun the count, and left out maps that are read.
+        if (born != bornThere || (wasVoid && !promised.isEmpty())) {
             return begin(bornThere, sent);
         }
         if (!hasTicked) { // wishes are confirmed, too, one right after the other

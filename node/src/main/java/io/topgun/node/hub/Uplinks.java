@@ -45,7 +45,7 @@ final class Uplinks {
         Set<String> changed = interests.takeChanged();
         partitions.forEach((node, some) -> {
             Uplink link = byNode.computeIfAbsent(node, none -> new Uplink());
-            if (link.wish(++version, some, interests.maps(), changed)) {
+            if (link.wishFor(++version, some, interests.maps(), changed)) {
                 tellWish(node, link);
             }
         });

@@ -110,6 +110,21 @@ class HubWishesTest {
     }
 
     @Test
+    void shouldCompareWhenItIsPromisedAgainWhatAWishThatCameLateLeftOut() {
+        comes("first");
+        long early = ((Hub.Confirmed) hubs.sent.getLast()).version();
+        Hubs.Listener listener = comes("second");
+        hubs.nowMs += 60_000;
+        b.run(new Hub.Tick());
+        b.run(new Hub.Want(b.id, a.id, early, List.of(3), List.of("first"), a.ref()));
+        hubs.settle();
+        SourceTable compared = listener.sources;
+        assertEquals(List.of(), forwarded("second"));
+        tick();
+        assertEquals("{3}", compared.differing(listener.sources).toString());
+    }
+
+    @Test
     void shouldKeepItsPromiseWhenAnEarlierAmendmentComesLate() {
         a.run(new Hub.NoInterest(comes("m"), Set.of("m")));
         hubs.sent.clear();
