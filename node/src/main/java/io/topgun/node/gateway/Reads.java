@@ -342,7 +342,7 @@ final class Reads {
         }
     }
 
-    /** That the replica has nothing of the maps is no question, nor what it has told others; whether it is either. */
+    /** Answers without a question where the replica has nothing of the maps, or has just told others; returns whether it has. */
     private boolean tellUnasked(CatchUp catchUp, int partition, Source source, Cursor from) {
         List<ReadReply> replies = grid.ofAbsent(source, partition, catchUp.maps(), from);
         if (!replies.isEmpty()) {

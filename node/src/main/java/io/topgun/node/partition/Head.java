@@ -14,6 +14,9 @@ import java.util.Set;
 public final class Head {
     private static final long NO_TAG = -1;
 
+    /** Who reads more at once asks: one of them is likely to be there, and the others of the event loop wait meanwhile. */
+    private static final int MAPS_MAX = 64;
+
     private volatile Optional<End> end = Optional.empty();
 
     /** @param seenSeq number of the last change that was more than a note: who has all up to there has all there is */
@@ -39,9 +42,10 @@ public final class Head {
      * @param maps names of maps, not of selections
      */
     public List<ReadReply> ofAbsent(int partition, Set<String> maps, Cursor from) {
-        return end.filter(now -> maps.stream().noneMatch(now.maps()::mayHave))
-                .map(now -> ofAbsent(now, partition, maps, from))
-                .orElse(List.of());
+        Optional<End> now = end;
+        boolean areAbsent =
+                now.isPresent() && maps.size() <= MAPS_MAX && !now.get().maps().mayHaveAny(maps);
+        return areAbsent ? ofAbsent(now.get(), partition, maps, from) : List.of();
     }
 
     private static List<ReadReply> ofAbsent(End end, int partition, Set<String> maps, Cursor from) {

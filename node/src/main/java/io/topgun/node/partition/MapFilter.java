@@ -30,9 +30,14 @@ final class MapFilter {
         return bitsSet > words.length;
     }
 
-    /** False only of a name that it was not given. */
-    boolean mayHave(String map) {
-        return has(bit(map));
+    /** False only if it was given none of these names. */
+    boolean mayHaveAny(Collection<String> maps) {
+        for (String map : maps) {
+            if (has(bit(map))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean has(int bit) {

@@ -75,7 +75,7 @@ final class PartitionState {
         return slices.maps();
     }
 
-    /** Has all of them. */
+    /** Has every map that has entries now, and may be looked at on other threads. */
     MapFilter mapFilter() {
         return slices.filter();
     }
