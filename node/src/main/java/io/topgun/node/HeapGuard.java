@@ -52,8 +52,8 @@ final class HeapGuard {
         this.whenChanged = whenChanged;
     }
 
-    /** Begins to guard this JVM's heap, of which such a part may be in use. */
-    static void start(double part, Consumer<Boolean> whenChanged) {
+    /** Begins to guard this JVM's heap, of which such a part may be in use; returns how many bytes that is. */
+    static long start(double part, Consumer<Boolean> whenChanged) {
         long maxBytes = Runtime.getRuntime().maxMemory();
         long memoryBytes = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
                 .getTotalMemorySize(); // of the container, if it is in one
@@ -73,6 +73,7 @@ final class HeapGuard {
             ((NotificationEmitter) collector)
                     .addNotificationListener((notification, none) -> guard.on(notification, heap), null, null);
         }
+        return guard.roomBytes;
     }
 
     private void on(Notification notification, Set<String> heap) {

@@ -9,6 +9,7 @@ import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterStatus;
 import io.topgun.node.cluster.DistributedDirectory;
+import io.topgun.node.cluster.KeptMemory;
 import io.topgun.node.cluster.KeptPort;
 import io.topgun.node.cluster.Membership;
 import io.topgun.node.cluster.NodeId;
@@ -16,6 +17,7 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Readiness;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Room;
 import io.topgun.node.cluster.Seeds;
 import io.topgun.node.gateway.Answers;
 import io.topgun.node.gateway.EntryReads;
@@ -53,6 +55,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +162,7 @@ final class Node {
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
         space.bindTo(registry);
-        HeapGuard.start(settings.heapUsedMax(), directory::full);
+        guardHeap(settings);
         Ending.watch(membership, vitals);
         system.scheduler().scheduleAtFixedRate(HOLD_UP_MAX, HOLD_UP_MAX, inHand::goOn, system.executionContext());
         Peers peers = RemotePeers.open(system, membership.self(), replicas);
@@ -177,7 +180,7 @@ final class Node {
         Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), space::look);
         NodeMetrics.bindLocks(registry, locks);
         vitals.repeat(() -> watch(sync), "watch", WATCH_EVERY, blocking());
-        vitals.repeat(this::tellNotices, "notices", WATCH_EVERY, blocking());
+        vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());
         HttpRoutes.Ports ports = new HttpRoutes.Ports(
                 this::whyNotReady,
                 () -> new ClusterStatus(directory.view(), settings.cluster().replicas(), vacancies.awaited()),
@@ -200,6 +203,22 @@ final class Node {
                 .thenCompose(
                         http -> found.thenAcceptAsync(stored -> begin(settings, http, stored, peers, hub), blocking())
                                 .thenCompose(begun -> whenServing(http)));
+    }
+
+    private void guardHeap(NodeSettings settings) {
+        long usableBytes = HeapGuard.start(settings.heapUsedMax(), directory::full);
+        KeptMemory memory = new KeptMemory(settings.dataDir().resolve("memory"), usableBytes);
+        tellMemory(memory); // before it joins, and is given replicas
+        vitals.repeat(() -> tellMemory(memory), "memory", WATCH_EVERY, blocking());
+    }
+
+    private void tellMemory(KeptMemory memory) {
+        boolean isSettled = readiness.isSettledOnce();
+        LongSummaryStatistics live = replicas.heapBytes();
+        directory.memory(memory.of(live, isSettled));
+        if (isSettled && !membership.isEnding() && !directory.view().own().isLeaving()) {
+            memory.keep(live);
+        }
     }
 
     /** May block: joining reads a file, and looks up names. */
@@ -285,8 +304,9 @@ final class Node {
     }
 
     /** Apart from the watch: on a disk in a network this may hang, too. */
-    private void tellNotices() {
-        notices.look(whyNotReady(), vacancies.awaited(), space.look())
+    private void tellNotices(int wanted) {
+        int withoutRoom = Room.of(directory.view()).lackedBy(wanted).size();
+        notices.look(whyNotReady(), vacancies.awaited(), space.look(), withoutRoom)
                 .forEach(notice -> LOG.atLevel(notice.level()).log(notice.text()));
     }
 

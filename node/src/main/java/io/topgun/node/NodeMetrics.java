@@ -12,6 +12,7 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.Room;
 import io.topgun.node.locks.Locks;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.ReplicationMetrics;
@@ -55,6 +56,11 @@ final class NodeMetrics {
                 "Live replicas here, as they count themselves",
                 replicas,
                 LocalReplicas::liveCount);
+        metrics.gauge(
+                "topgun.heap.entries.bytes",
+                "What the entries of the live replicas here take, as reckoned; what is removed or has expired, too",
+                replicas,
+                r -> r.heapBytes().getSum());
         metrics.bind(replicas.metrics());
     }
 
@@ -133,6 +139,10 @@ final class NodeMetrics {
                 "1 while the heap has no room for more entries",
                 directory,
                 d -> d.view().own().isFull() ? 1 : 0);
+        gauge("topgun.heap.capacity", "Replicas for which this node has memory, 271 at most", directory, d -> {
+            ClusterView view = d.view();
+            return Room.of(view).capacity(view.own());
+        });
         gauge(
                 "topgun.nodes",
                 "Members of the cluster",

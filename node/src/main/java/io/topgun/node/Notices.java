@@ -2,13 +2,14 @@ package io.topgun.node;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.Awaited;
+import io.topgun.node.cluster.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
 /**
- * What the log says of whether a node is ready, for whom it waits and whether its disk has room, by a look each second: each change once,
+ * What the log says of whether a node is ready, for whom it waits and whether its disk and the heaps have room, by a look each second: each change once,
  * and nothing of what is over within moments, as when a partition has moved to another node.
  */
 final class Notices {
@@ -28,6 +29,9 @@ final class Notices {
     /** Looks that found the same nodes awaited. */
     private int lasting;
 
+    /** Looks in a row that found too little memory. */
+    private int cramped;
+
     private boolean isGivenUp;
     /** The next warning comes below this: at half of what was left at the last one. */
     private long warnedBelowBytes = DISK_BYTES_MIN;
@@ -35,10 +39,15 @@ final class Notices {
     /** A line of the log. */
     record Notice(Level level, String text) {}
 
-    /** What is to be said now. */
-    List<Notice> look(Optional<String> whyNotReady, Awaited now, long diskFreeBytes) {
+    /**
+     * What is to be said now.
+     *
+     * @param withoutRoom partitions for all whose replicas there is no memory
+     */
+    List<Notice> look(Optional<String> whyNotReady, Awaited now, long diskFreeBytes, int withoutRoom) {
         List<Notice> notices = new ArrayList<>();
         onDisk(diskFreeBytes).ifPresent(notices::add);
+        onRoom(withoutRoom).ifPresent(notices::add);
         onAwaited(now).ifPresent(notices::add);
         onReady(whyNotReady).ifPresent(notices::add);
         return notices;
@@ -53,6 +62,13 @@ final class Notices {
         return Optional.of(new Notice(
                 Level.WARN,
                 "The disk has " + (freeBytes >> 20) + " MiB left: once it is full this node takes no writes"));
+    }
+
+    private Optional<Notice> onRoom(int partitions) {
+        cramped = partitions == 0 ? 0 : cramped + 1;
+        return cramped == LASTING
+                ? Optional.of(new Notice(Level.WARN, ClusterStatus.withoutRoom(partitions)))
+                : Optional.empty();
     }
 
     private Optional<Notice> onReady(Optional<String> whyNot) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real node with little memory, and a client that writes more than fits into it. */
-@Timeout(180)
+/** Real nodes with little memory, and more than fits into it. */
+@Timeout(300)
 class HeapIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] LARGE =
@@ -80,5 +80,43 @@ class HeapIT {
             }
             assertTrue(node.isAlive());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldGoOnTakingWritesWhenThoseWhoAreLeftHaveNoMemoryForAllThatANodeHad() throws Exception {
+        try (NodeProcess first = member("1", "");
+                NodeProcess second = member("2", first.joinAddress());
+                NodeProcess third = member("3", first.joinAddress())) {
+            awaitStatus(first, "(?s)(.* 18[01] live){3}.*All 271 partitions have 2 .*");
+            try (RawPeer peer = RawPeer.greeted(first.port(), "w")) {
+                int frames = 0;
+                while (frames < 360) { // 288 MB, of which each node has two thirds
+                    assertEquals(4, write(peer, frames++, HeapIT::large));
+                }
+                third.kill();
+
+                awaitStatus(first, "(?s)(.* 2\\d\\d live, memory for \\d+\n){2}.*no memory for all replicas.*");
+                for (int frame = 0; frame < 100; frame++) {
+                    assertEquals(4, write(peer, frame, HeapIT::large));
+                }
+            }
+            try (NodeProcess again = member("3", first.joinAddress())) {
+                awaitStatus(again, "(?s)(.* 18[01] live){3}.*All 271 partitions have 2 .*");
+            }
+            assertTrue(second.isAlive(), second::output);
+        }
+    }
+
+    private NodeProcess member(String name, String seed) throws IOException {
+        String seeds = seed.isEmpty() ? "" : "seeds = [\"" + seed + "\"]";
+        return NodeProcess.start(dir.resolve(name), "topgun.cluster { replicas = 2, " + seeds + " }", "-Xmx420m");
+    }
+
+    private static void awaitStatus(NodeProcess node, String pattern) {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            String status = node.get("/status").body();
+            assertTrue(status.matches(pattern), status);
+        });
     }
 }

@@ -18,10 +18,11 @@ class NoticesTest {
     private final Notices notices = new Notices();
     private final List<String> log = new ArrayList<>();
     private long diskFreeBytes = 1L << 40;
+    private int withoutRoom;
 
     private void look(int seconds, Optional<String> whyNot, Awaited awaited) {
         for (int second = 0; second < seconds; second++) {
-            notices.look(whyNot, awaited, diskFreeBytes)
+            notices.look(whyNot, awaited, diskFreeBytes, withoutRoom)
                     .forEach(notice -> log.add(notice.level() + " " + notice.text()));
         }
     }
@@ -42,6 +43,18 @@ class NoticesTest {
                         "INFO This node is ready",
                         "INFO This node is not ready any more: the disk is full",
                         "INFO This node is ready"),
+                log);
+    }
+
+    @Test
+    void shouldWarnOnceWhenReplicasLackMemoryForMoreThanAMoment() {
+        IntStream.of(5, 0, 9, 8, 7, 7, 6, 0).forEach(partitions -> {
+            withoutRoom = partitions;
+            look(1, NOT_READY, Awaited.NOBODY);
+        });
+        assertEquals(
+                List.of(
+                        "WARN There is no memory for all replicas of 7 of 271 partitions: add nodes, or give them a greater heap"),
                 log);
     }
 

@@ -49,6 +49,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
     /** As text of several lines. */
     public String inWords() {
         StringBuilder text = new StringBuilder();
+        Room room = Room.of(view);
         for (NodeInfo node : view.nodes()) {
             text.append(node.url().isEmpty() ? node.id().address() : node.url())
                     .append(node.id().equals(view.self()) ? " (asked)" : "")
@@ -57,6 +58,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
                     .append(node.isLeaving() ? "leaving, " : "")
                     .append(node.isFull() ? "memory full, " : "")
                     .append(replicasInWords(node))
+                    .append(room.capacity(node) < Partitions.COUNT ? ", memory for " + room.capacity(node) : "")
                     .append(node.fault().isEmpty() ? "" : "; takes no writes: " + node.fault())
                     .append('\n');
         }
@@ -78,6 +80,10 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
             text.append(few.size()).append(" of ").append(Partitions.COUNT).append(" partitions have fewer than ");
             text.append(wanted()).append(" live replicas: ").append(ranges(few)).append('\n');
         }
+        int withoutRoom = room.lackedBy(replicas).size();
+        if (withoutRoom > 0) {
+            text.append(withoutRoom(withoutRoom)).append(".\n");
+        }
         if (wanted() < replicas) {
             text.append("For ")
                     .append(replicas)
@@ -86,6 +92,12 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
             text.append(replicas - wanted() == 1 ? " node.\n" : " nodes.\n");
         }
         return text.toString();
+    }
+
+    /** In words, that there is no memory for all replicas of so many partitions. */
+    public static String withoutRoom(int partitions) {
+        return "There is no memory for all replicas of " + partitions + " of " + Partitions.COUNT
+                + " partitions: add nodes, or give them a greater heap";
     }
 
     private static String replicasInWords(NodeInfo node) {
@@ -119,17 +131,19 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
     /** As a JSON object: the nodes, then of each partition the numbers of the nodes that have it, by state. */
     public String inJson() {
         StringWriter text = new StringWriter();
+        Room room = Room.of(view);
         try (JsonGenerator json = JSON.createGenerator(text).useDefaultPrettyPrinter()) {
             json.writeStartObject();
             json.writeStringField("asked", view.self().address());
             json.writeNumberField("replicas", replicas);
             json.writeArrayFieldStart("nodes");
             for (NodeInfo node : view.nodes()) {
-                write(json, node);
+                write(json, node, room.capacity(node));
             }
             json.writeEndArray();
             write(json, "underReplicated", underReplicated());
             write(json, "withoutLiveReplica", withoutReplica());
+            write(json, "withoutMemory", room.lackedBy(replicas));
             writeAwaited(json);
             json.writeArrayFieldStart("partitions");
             for (int partition = 0; partition < Partitions.COUNT; partition++) {
@@ -155,7 +169,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
         json.writeEndObject();
     }
 
-    private void write(JsonGenerator json, NodeInfo node) throws IOException {
+    private void write(JsonGenerator json, NodeInfo node, int capacity) throws IOException {
         json.writeStartObject();
         json.writeStringField("address", node.id().address());
         json.writeStringField("url", node.url());
@@ -164,6 +178,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
         json.writeBooleanField("reachable", node.isReachable());
         json.writeBooleanField("leaving", node.isLeaving());
         json.writeBooleanField("full", node.isFull());
+        json.writeNumberField("capacity", capacity);
         json.writeStringField("fault", node.fault());
         for (ReplicaState state : ReplicaState.values()) {
             json.writeNumberField(name(state), count(node, state));

@@ -93,6 +93,13 @@ public final class DistributedDirectory implements Directory {
         change(self -> self.full(now));
     }
 
+    /** Tells the cluster of this node's heap, if that is news. */
+    public void memory(Memory now) {
+        if (now.isNewsAfter(view().own().memory())) {
+            change(self -> self.with(now));
+        }
+    }
+
     /** Tells the cluster why this node takes no writes; nothing if it does. */
     public void fault(String why) {
         change(self -> self.fault(why));

@@ -1,5 +1,7 @@
 package io.topgun.node.cluster;
 
+import java.util.Objects;
+
 /**
  * What the cluster knows of a node.
  *
@@ -19,8 +21,13 @@ public record NodeInfo(
         boolean isReachable,
         boolean isLeaving,
         boolean isFull,
+        Memory memory,
         String fault,
         Replicas replicas) {
+
+    public NodeInfo {
+        memory = Objects.requireNonNullElse(memory, Memory.UNKNOWN); // as an earlier version tells it
+    }
 
     /** A node that takes writes and has room. */
     public NodeInfo(
@@ -31,34 +38,39 @@ public record NodeInfo(
             boolean isReachable,
             boolean isLeaving,
             Replicas replicas) {
-        this(id, storeId, incarnation, url, isReachable, isLeaving, false, "", replicas);
+        this(id, storeId, incarnation, url, isReachable, isLeaving, false, Memory.UNKNOWN, "", replicas);
     }
 
     /** The same with other replicas. */
     public NodeInfo with(Replicas changed) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, fault, changed);
+        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, fault, changed);
     }
 
     /** The same under another url. */
     NodeInfo with(String changed) {
-        return new NodeInfo(id, storeId, incarnation, changed, isReachable, isLeaving, isFull, fault, replicas);
+        return new NodeInfo(id, storeId, incarnation, changed, isReachable, isLeaving, isFull, memory, fault, replicas);
+    }
+
+    /** The same with other news of its heap. */
+    public NodeInfo with(Memory changed) {
+        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, changed, fault, replicas);
     }
 
     /** The same when it hands over. */
     NodeInfo leaving() {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, true, isFull, fault, replicas);
+        return new NodeInfo(id, storeId, incarnation, url, isReachable, true, isFull, memory, fault, replicas);
     }
 
     /** The same where its memory has no room, or has it again. */
     public NodeInfo full(boolean now) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, now, fault, replicas);
+        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, now, memory, fault, replicas);
     }
 
     NodeInfo fault(String why) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, why, replicas);
+        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, why, replicas);
     }
 
     NodeInfo reachable(boolean now) {
-        return new NodeInfo(id, storeId, incarnation, url, now, isLeaving, isFull, fault, replicas);
+        return new NodeInfo(id, storeId, incarnation, url, now, isLeaving, isFull, memory, fault, replicas);
     }
 }

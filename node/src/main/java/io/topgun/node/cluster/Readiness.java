@@ -65,19 +65,21 @@ public final class Readiness {
 
     /** Who joins hears of the others before it is a member, and of its own last run as if that still answered. */
     private boolean isSettled(ClusterView view) {
-        return view.isComplete()
-                && ClusterView.partitions(partition -> lacksReplica(view, partition)) == 0
-                && whyNotServing(view).isEmpty();
+        if (!view.isComplete() || whyNotServing(view).isPresent()) {
+            return false;
+        }
+        Room room = Room.of(view);
+        return ClusterView.partitions(partition -> lacksReplica(view, room, partition)) == 0;
     }
 
-    /** A node that leaves, and stays if its store has failed, runs what it has and is given nothing. */
-    private boolean lacksReplica(ClusterView view, int partition) {
+    /** A node that leaves, and stays if its store has failed, runs what it has and is given nothing; so one without memory. */
+    private boolean lacksReplica(ClusterView view, Room room, int partition) {
         int running = 0;
         int hosts = 0;
         for (NodeInfo node : view.nodes()) {
             boolean runs = node.replicas().of(partition).isRunning();
             running += runs ? 1 : 0;
-            hosts += runs || !node.isLeaving() ? 1 : 0;
+            hosts += runs || (!node.isLeaving() && room.isFor(node, partition)) ? 1 : 0;
         }
         return running < Math.min(replicas, hosts);
     }
@@ -96,7 +98,8 @@ public final class Readiness {
                 : whyNotServing(view).or(() -> Optional.of("replicas are being placed"));
     }
 
-    private boolean isSettledOnce() {
+    /** Whether {@link #whenSettled} is complete. */
+    public boolean isSettledOnce() {
         return whenSettled.toCompletableFuture().isDone();
     }
 

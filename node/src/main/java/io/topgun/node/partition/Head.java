@@ -20,14 +20,24 @@ public final class Head {
     private volatile Optional<End> end = Optional.empty();
 
     /** @param seenSeq number of the last change that was more than a note: who has all up to there has all there is */
-    private record End(long seq, long seenSeq, long droppedSeq, long frontierMs, MapFilter maps) {}
+    private record End(long seq, long seenSeq, long droppedSeq, long frontierMs, MapFilter maps, long heapBytes) {}
 
     /** A head that is nowhere yet. */
     Head() {}
 
     void moveTo(PartitionState state) {
-        end = Optional.of(
-                new End(state.seq(), state.seenSeq(), state.droppedSeq(), state.frontierMs(), state.mapFilter()));
+        end = Optional.of(new End(
+                state.seq(),
+                state.seenSeq(),
+                state.droppedSeq(),
+                state.frontierMs(),
+                state.mapFilter(),
+                state.heapBytes()));
+    }
+
+    /** The {@link Footprint} of the replica's entries. */
+    long heapBytes() {
+        return end.map(End::heapBytes).orElse(0L);
     }
 
     /** Whether somebody has all of the log who has it up to this change. */

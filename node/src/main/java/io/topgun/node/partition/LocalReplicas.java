@@ -4,6 +4,7 @@ import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.protocol.ErrorCode;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The replicas that run in this process, by partition: the way to them without an envelope or a lookup. */
@@ -130,6 +132,15 @@ public final class LocalReplicas {
     /** How many partitions have a live replica here. */
     public int liveCount() {
         return live.get();
+    }
+
+    /** What the entries of the live replicas here take of the heap, as reckoned: how many bytes together, and in the mean. */
+    public LongSummaryStatistics heapBytes() {
+        return IntStream.range(0, Partitions.COUNT)
+                .mapToObj(this::readable)
+                .flatMap(Optional::stream)
+                .mapToLong(replica -> replica.head().heapBytes())
+                .summaryStatistics();
     }
 
     /** Completes when every partition has had its first. */

@@ -80,6 +80,10 @@ final class PartitionState {
         return slices.filter();
     }
 
+    long heapBytes() {
+        return slices.heapBytes();
+    }
+
     /** Greatest time in any cell that came in. */
     long newestMs() {
         return newestMs;

@@ -40,6 +40,7 @@ final class Slice implements Rows {
     private List<FieldIndex> indexes = List.of();
 
     private long changedSeq;
+    private long rowBytes;
 
     Slice(String map, CellCodec codec, SipHash sip) {
         this.map = map;
@@ -60,6 +61,11 @@ final class Slice implements Rows {
         return rows.size();
     }
 
+    /** Its {@link Footprint}; without rows it is not kept. */
+    long heapBytes() {
+        return rows.size() == 0 ? 0 : Footprint.SLICE_BYTES + rowBytes;
+    }
+
     Optional<Cell> cell(String key) {
         return Optional.ofNullable(rows.find(key, rows.hash(key))).map(RowTable.Row::cell);
     }
@@ -71,8 +77,7 @@ final class Slice implements Rows {
         RowTable.Row row = rows.find(key, hash);
         Cell merged = row == null ? cell : Kinds.merge(row.cell(), cell);
         Optional<Cell> rest = merged.pruned(frontierMs);
-        long digest = digest(key, rest);
-        update(key, row == null ? 0 : row.digest(), digest);
+        long digest = count(key, row, rest);
         if (row == null) {
             rest.ifPresent(some -> rows.add(key, hash, some, digest, seq));
         } else if (rest.isPresent()) {
@@ -91,8 +96,7 @@ final class Slice implements Rows {
             Optional<Cell> rest = row.cell().pruned(frontierMs);
             Kept kept = Kept.of(row.cell(), rest);
             if (kept != Kept.WHOLE) {
-                long digest = digest(row.key, rest);
-                update(row.key, row.digest(), digest);
+                long digest = count(row.key, row, rest);
                 if (rest.isPresent()) {
                     rows.replace(row, rest.get(), digest);
                 } else {
@@ -108,7 +112,7 @@ final class Slice implements Rows {
     void drop(String key, Losses losses) {
         RowTable.Row row = rows.find(key, rows.hash(key));
         if (row != null) {
-            update(key, row.digest(), 0);
+            count(key, row, Optional.empty());
             rows.remove(row);
             losses.add(key, Kept.NOTHING, row.seq());
             fit();
@@ -148,15 +152,19 @@ final class Slice implements Rows {
         void add(String key, Kept kept, long seq);
     }
 
-    /** The digest of what is left of a cell; {@link RowTable#NO_DIGEST} if nothing is, or nobody has asked yet. */
-    private long digest(String key, Optional<Cell> cell) {
-        return digests != null && cell.isPresent() ? codec.hash(key, cell.get()) : RowTable.NO_DIGEST;
-    }
-
-    private void update(String key, long before, long after) {
-        if (digests != null) {
-            digests.update(bucketBits(key), before, after);
+    /**
+     * Counts a cell in place of that of a row, in the footprint and the digests.
+     *
+     * @return its digest; {@link RowTable#NO_DIGEST} if there is none, or nobody has asked yet
+     */
+    private long count(String key, RowTable.@Nullable Row row, Optional<Cell> cell) {
+        rowBytes += Footprint.of(key, cell.orElse(null)) - Footprint.of(key, row == null ? null : row.cell());
+        if (digests == null) {
+            return RowTable.NO_DIGEST;
         }
+        long digest = cell.isPresent() ? codec.hash(key, cell.get()) : RowTable.NO_DIGEST;
+        digests.update(bucketBits(key), row == null ? RowTable.NO_DIGEST : row.digest(), digest);
+        return digest;
     }
 
     private void fit() {

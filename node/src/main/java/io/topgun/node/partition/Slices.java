@@ -29,6 +29,7 @@ final class Slices {
     private long @Nullable [] digests;
 
     private long digestedSeq;
+    private long heapBytes;
     private MapFilter filter = new MapFilter(List.of());
 
     /** Who is told what entries lost. */
@@ -51,6 +52,11 @@ final class Slices {
         return byMap.isEmpty();
     }
 
+    /** The {@link Footprint} of all. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
     /** Good until the next change. */
     Set<String> maps() {
         return Collections.unmodifiableSet(byMap.keySet());
@@ -71,7 +77,9 @@ final class Slices {
         } else if (digests != null && slice.changedSeq() <= digestedSeq) {
             toggle(slice, digests);
         }
+        heapBytes -= slice.heapBytes();
         Slice.Kept kept = slice.merge(entry.key(), entry.cell(), seq, frontierMs);
+        heapBytes += slice.heapBytes();
         if (slice.size() == 0) {
             byMap.remove(slice.map());
         } else {
@@ -84,7 +92,9 @@ final class Slices {
     void drop(Repair.Address at, Losses losses) {
         byMap.computeIfPresent(at.map(), (map, slice) -> {
             digests = null;
+            heapBytes -= slice.heapBytes();
             slice.drop(at.key(), (key, kept, seq) -> losses.add(map, key, kept, seq));
+            heapBytes += slice.heapBytes();
             return slice.size() == 0 ? null : slice;
         });
     }
@@ -94,6 +104,7 @@ final class Slices {
         digests = null;
         byMap.forEach((map, slice) -> slice.prune(frontierMs, (key, kept, seq) -> losses.add(map, key, kept, seq)));
         byMap.values().removeIf(slice -> slice.size() == 0);
+        heapBytes = byMap.values().stream().mapToLong(Slice::heapBytes).sum();
     }
 
     /** Whether pruning at a frontier would take anything. */

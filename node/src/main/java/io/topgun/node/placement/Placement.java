@@ -26,19 +26,22 @@ import java.util.function.ToIntFunction;
 final class Placement {
     private final int replicationFactor;
     private final ToIntFunction<String> besides;
+    private final ToIntFunction<String> capacity;
 
     /**
      * The rule for some number of replicas per partition.
      *
      * @param replicationFactor replicas of each partition, where there are as many nodes
      * @param besides how many slots a node has besides those that the rule is shown, of other partitions
+     * @param capacity for how many slots a node has memory: none moves to it beyond that, nor is placed there while another node has some
      */
-    Placement(int replicationFactor, ToIntFunction<String> besides) {
+    Placement(int replicationFactor, ToIntFunction<String> besides, ToIntFunction<String> capacity) {
         if (replicationFactor < 1) {
             throw new IllegalArgumentException("Replication factor " + replicationFactor);
         }
         this.replicationFactor = replicationFactor;
         this.besides = besides;
+        this.capacity = capacity;
     }
 
     /**
@@ -50,18 +53,21 @@ final class Placement {
     Optional<String> home(Slot slot, Map<String, Set<Slot>> held, Map<String, ReplicaState> copies) {
         Share share = share(held.size());
         boolean isLive = copies.containsValue(ReplicaState.LIVE);
+        // Then as Room counts them, or those that only small nodes can take would find these full.
+        boolean isTight = held.keySet().stream().anyMatch(node -> capacity.applyAsInt(node) < share.most());
         return held.entrySet().stream()
                 .filter(node -> !holds(node.getValue(), slot.partition()))
                 // A coordinator may not know the last slots of the one before it, and two replicas would write one
                 // journal.
                 .filter(node ->
                         !copies.getOrDefault(node.getKey(), ReplicaState.ABSENT).isRunning())
-                .max(Comparator.<Map.Entry<String, Set<Slot>>>comparingInt(
-                                node -> switch (copies.getOrDefault(node.getKey(), ReplicaState.ABSENT)) {
-                                    case STORED -> 2;
-                                    case HANDED_OVER -> isLive ? share.room(size(node)) : 1;
-                                    default -> 0;
-                                })
+                .max(Comparator.<Map.Entry<String, Set<Slot>>>comparingInt(node -> switch (copies.getOrDefault(
+                                node.getKey(), ReplicaState.ABSENT)) {
+                            case STORED -> 2;
+                            case HANDED_OVER -> !isLive || (share.hasRoom(size(node)) && memoryLeft(node) > 0) ? 1 : 0;
+                            default -> 0;
+                        })
+                        .thenComparingDouble(node -> isTight ? memoryLeft(node) : Math.min(1, memoryLeft(node)))
                         .thenComparingInt(node -> share.need(size(node)))
                         .thenComparingLong(node -> rank(node.getKey(), slot.partition())))
                 .map(Map.Entry::getKey);
@@ -156,12 +162,13 @@ final class Placement {
     }
 
     /** The node that needs a slot of this partition more than one that needs it this much. */
-    private static Optional<String> home(
+    private Optional<String> home(
             int partition, Map<String, Set<Slot>> held, Map<String, Integer> sizes, Share share, int need) {
         return held.entrySet().stream()
                 .filter(node -> !holds(node.getValue(), partition))
                 .map(Map.Entry::getKey)
                 .filter(node -> share.need(sizes.getOrDefault(node, 0)) > need)
+                .filter(node -> sizes.getOrDefault(node, 0) < capacity.applyAsInt(node))
                 .max(Comparator.<String>comparingInt(node -> share.need(sizes.getOrDefault(node, 0)))
                         .thenComparingLong(node -> rank(node, partition)));
     }
@@ -187,6 +194,13 @@ final class Placement {
         return node.getValue().size() + besides.applyAsInt(node.getKey());
     }
 
+    /** For how many more slots; below 0 by which part of its capacity it has too many, as what is spare goes by that. */
+    private double memoryLeft(Map.Entry<String, Set<Slot>> node) {
+        int slots = capacity.applyAsInt(node.getKey());
+        int left = slots - size(node);
+        return left > 0 ? left : (left - 1.0) / (slots + 1);
+    }
+
     private Map<String, Integer> sizes(Map<String, Set<Slot>> held) {
         Map<String, Integer> sizes = new HashMap<>();
         held.entrySet().forEach(node -> sizes.put(node.getKey(), size(node)));
@@ -205,9 +219,9 @@ final class Placement {
             return size < least ? 1 : Math.min(0, most - 1 - size);
         }
 
-        /** 1 if a node with so many slots may have one more, else 0. */
-        int room(int size) {
-            return size < most ? 1 : 0;
+        /** Whether a node with so many slots may have one more. */
+        boolean hasRoom(int size) {
+            return size < most;
         }
     }
 

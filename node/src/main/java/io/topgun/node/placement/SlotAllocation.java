@@ -1,8 +1,10 @@
 package io.topgun.node.placement;
 
+import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.Room;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +35,6 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     private final Address self;
     private final Stripes.Stripe stripe;
     private final int replicationFactor;
-    private final Placement placement;
     private final Supplier<ClusterView> view;
     private final Demand demand;
     /** Where the slots that were taken from a node are to go. */
@@ -56,7 +57,6 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         this.self = self;
         this.stripe = stripe;
         this.replicationFactor = replicationFactor;
-        this.placement = new Placement(replicationFactor, stripe::ofOthers);
         this.view = view;
         this.demand = demand;
     }
@@ -80,6 +80,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         Map<String, ReplicaState> copies = new HashMap<>();
         now.nodes()
                 .forEach(node -> copies.put(node.id().address(), node.replicas().of(slot.partition())));
+        Placement placement = placement(now, Room.of(now));
         Optional<String> plan = target.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
         if (!demand.isWanted(slot.partition(), now, plan.isPresent() || current.containsKey(requester))) {
@@ -98,6 +99,13 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
             }
         }
         return noHome(); // rather than beside a sibling, where one disk would hold two of the copies
+    }
+
+    private Placement placement(ClusterView now, Room room) {
+        Map<String, Integer> capacities = new HashMap<>();
+        now.nodes().forEach(node -> capacities.put(node.id().address(), room.capacity(node)));
+        return new Placement(
+                replicationFactor, stripe::ofOthers, node -> capacities.getOrDefault(node, Partitions.COUNT));
     }
 
     /** A failure would be logged each time, an answer that never comes is not: who still wants it asks again. */
@@ -120,12 +128,17 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         IntPredicate allLive = partition -> !untold.get(partition) && isSettled(now, partition, replicationFactor);
         // One that is handed off lacks a replica some time before sharding is done with it, and counts once.
         Set<Integer> handedOff = moving.stream().map(Slot::partition).collect(Collectors.toSet());
+        Room room = Room.of(now);
+        // Nothing is on its way for these, and what others have too many of may be in their way.
+        Set<Integer> withoutRoom = Set.copyOf(room.lackedBy(replicationFactor));
         int lacking = (int) stripe.partitions()
                 .filter(partition -> !allLive.test(partition) && !handedOff.contains(partition))
+                .filter(partition -> !withoutRoom.contains(partition))
                 .count();
         int movesMax = stripe.knowsOthers() && areHeardOf(held.keySet(), now) ? stripe.partOf(MOVES_MAX) - lacking : 0;
         planned.keySet().removeIf(slot -> !moving.contains(slot) && allLive.test(slot.partition())); // came to nothing
         Map<String, Set<Slot>> then = afterwards(held, moving);
+        Placement placement = placement(now, room);
         Set<Slot> going = placement.surplus(then, moving, allLive, movesMax);
         if (going.isEmpty()) {
             // What is still to be read on a disk gets a slot there, and needs no other one that moves there.

@@ -7,6 +7,7 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Room;
 import io.topgun.node.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The slots that should run and do not. A node that is away, or about to be, keeps its replicas' places for a while: it may be about
  * to come back with all it had, and copying all that elsewhere would be for nothing. But never for so long that a partition has one
- * replica only.
+ * replica only. None is started for which there is no {@link Room}, unless it is the only one or has a disk to read.
  */
 public final class Vacancies {
     /** Replicas of a partition below which nobody waits for one that is away. */
@@ -160,15 +163,15 @@ public final class Vacancies {
         List<NodeInfo> staying =
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         List<Slot> missing = new ArrayList<>();
+        Room room = room(view, staying, slots);
         BitSet lacked = (BitSet) lacking.clone();
         BitSet begun = (BitSet) beginning.clone();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             Predicate<NodeInfo> isOpen = openTo.apply(partition);
-            int hosts = (int) staying.stream().filter(isOpen).count();
-            if (hosts == 0 && !staying.isEmpty()) {
+            if (staying.stream().noneMatch(isOpen) && !staying.isEmpty()) {
                 continue; // as when its coordinator has not answered in time: that does not mean that none is wanted
             }
-            int count = missing(partition, hosts, staying, isOpen, slots);
+            int count = missing(partition, room, staying, isOpen, slots);
             long taken = taken(partition, view, slots);
             if (count <= 0) {
                 numbers[partition] = taken;
@@ -195,10 +198,7 @@ public final class Vacancies {
     /** Whether a partition is live on nodes that leave, and has no slot on any other. */
     private static boolean isAboutToGo(int partition, ClusterView view, Slots slots) {
         return view.count(partition, ReplicaState.LIVE::equals) > 0
-                && view.nodes().stream()
-                        .allMatch(node -> node.isLeaving()
-                                || (slots.of(node, partition) < 0
-                                        && !node.replicas().of(partition).isRunning()));
+                && view.nodes().stream().allMatch(node -> node.isLeaving() || !runs(node, partition, slots));
     }
 
     /**
@@ -230,6 +230,59 @@ public final class Vacancies {
         return taken;
     }
 
+    /** How many slots a partition is to get, which are counted in the room. */
+    private int missing(int partition, Room room, List<NodeInfo> staying, Predicate<NodeInfo> isOpen, Slots slots) {
+        List<NodeInfo> open = staying.stream().filter(isOpen).toList();
+        int hosts =
+                (int) open.stream().filter(node -> room.isFor(node, partition)).count();
+        int count = missing(partition, open.isEmpty() ? 0 : Math.max(1, hosts), staying, isOpen, slots);
+        room.take(
+                partition,
+                count,
+                open.stream().filter(node -> !runs(node, partition, slots)).toList());
+        return count;
+    }
+
+    /**
+     * What memory there is goes to second replicas first: without one no write is replicated. Then to those that were asked for, and may be
+     * placed any moment.
+     */
+    private Room room(ClusterView view, List<NodeInfo> staying, Slots slots) {
+        Room room = new Room(
+                view, (node, partition) -> slots.of(node, partition) >= 0 || isLastResort(node, partition, view));
+        List<List<NodeInfo>> free = IntStream.range(0, Partitions.COUNT)
+                .mapToObj(partition -> staying.stream()
+                        .filter(node -> !runs(node, partition, slots))
+                        .toList())
+                .toList();
+        IntUnaryOperator running =
+                partition -> staying.size() - free.get(partition).size();
+        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            int count = Math.min(URGENT, replicationFactor) - running.applyAsInt(partition);
+            room.takeUrgently(partition, count, free.get(partition));
+        }
+        lacking.stream()
+                .forEach(partition ->
+                        room.take(partition, replicationFactor - running.applyAsInt(partition), free.get(partition)));
+        return room;
+    }
+
+    /** Where all are gone who had a partition last, any older copy may be the best: each is read, whatever it takes. */
+    private boolean isLastResort(NodeInfo node, int partition, ClusterView view) {
+        return node.replicas().of(partition) == ReplicaState.HANDED_OVER
+                && view.nodes().stream()
+                        .noneMatch(other -> switch (other.replicas().of(partition)) {
+                            case LIVE -> true;
+                            case RETURNING, STORED, HANDED_OVER -> holders.had(other, partition);
+                            case ABSENT, NEW -> false;
+                        });
+    }
+
+    /** Before a replica is told to run it is told to have its slot. */
+    private static boolean runs(NodeInfo node, int partition, Slots slots) {
+        return slots.of(node, partition) >= 0 || node.replicas().of(partition).isRunning();
+    }
+
     private int missing(int partition, int hosts, List<NodeInfo> staying, Predicate<NodeInfo> isOpen, Slots slots) {
         int running = 0;
         int empty = 0;
@@ -240,8 +293,7 @@ public final class Vacancies {
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
         for (NodeInfo node : staying) {
             ReplicaState state = node.replicas().of(partition);
-            // Before it is told to run it is told to have its slot.
-            boolean isRunning = slots.of(node, partition) >= 0 || state.isRunning();
+            boolean isRunning = runs(node, partition, slots);
             boolean hadIt = holders.had(node, partition);
             running += isRunning ? 1 : 0;
             empty += state == ReplicaState.NEW ? 1 : 0;

@@ -70,6 +70,19 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldBeReadyWhenItHasAllReplicasThatItHasMemoryFor() {
+        Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
+        NodeInfo large = node(2, false, all(ReplicaState.LIVE)).with(new Memory(1L << 40, 1L << 30, 0));
+        Memory small = new Memory(2L << 30, 0, 0);
+
+        nodes.set(node(1, false, Replicas.NONE).with(small), large);
+        assertEquals(Optional.of("replicas are being placed"), readiness.whyNot());
+
+        nodes.set(node(1, false, Replicas.NONE.with(0, ReplicaState.LIVE)).with(small), large);
+        assertEquals(Optional.empty(), readiness.whyNot());
+    }
+
+    @Test
     void shouldBeReadyWhenItsReplicasAreLiveAndNoneIsMissing() {
         Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
         assertEquals(Optional.of("0 of 271 partitions are live"), readiness.whyNot());

@@ -3,6 +3,7 @@ package io.topgun.node.hub;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SourcesTest {
     private static NodeInfo node(String name, String fault) {
         Replicas replicas = Replicas.NONE.with(3, ReplicaState.LIVE);
-        return new NodeInfo(new NodeId(name, 1), 1, 1, "", true, false, false, fault, replicas);
+        return new NodeInfo(new NodeId(name, 1), 1, 1, "", true, false, false, Memory.UNKNOWN, fault, replicas);
     }
 
     /** What it cannot keep it does not tell. */

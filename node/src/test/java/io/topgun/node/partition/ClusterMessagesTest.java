@@ -19,6 +19,7 @@ import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.cluster.ClusterMessage;
+import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.placement.Slot;
@@ -138,6 +139,14 @@ class ClusterMessagesTest {
         Object back =
                 ofEarlierVersion("io.topgun.node.cluster.Told", fields -> assertNotNull(fields.remove("leavers")));
         assertTrue(back.toString().endsWith("leavers=[]]"), back::toString);
+    }
+
+    @Test
+    void shouldTakeTheMemoryOfANodeOfAnEarlierVersionForUnknown() throws Exception {
+        Object back = ofEarlierVersion(
+                "io.topgun.node.cluster.Told",
+                fields -> assertNotNull(((ObjectNode) fields.get("info")).remove("memory")));
+        assertTrue(back.toString().contains(Memory.UNKNOWN.toString()), back::toString);
     }
 
     @Test

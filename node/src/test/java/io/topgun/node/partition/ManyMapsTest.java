@@ -59,6 +59,16 @@ class ManyMapsTest {
         }
     }
 
+    @Property(tries = 300)
+    void soIsTheFootprint(@ForAll("histories") List<Histories.Step> history) {
+        PartitionState state = Histories.state();
+        for (Histories.Step step : history) {
+            Histories.event(state, step).ifPresent(state::apply);
+            assertEquals(restored(state).heapBytes(), state.heapBytes());
+            assertEquals(state.isEmpty(), state.heapBytes() == 0);
+        }
+    }
+
     private static PartitionState restored(PartitionState state) {
         PartitionState.Unsaved all = state.unsaved();
         return PartitionState.restored(new CellCodec(), Histories.SIP, all.mark(), all.rows());
@@ -70,6 +80,7 @@ class ManyMapsTest {
         state.bucketDigests();
         state.apply(new Event.Repaired(List.of(new Repair.Address("m", "k2")), List.of(), new byte[0]));
         assertArrayEquals(Histories.filled("m", 2).bucketDigests(), state.bucketDigests());
+        assertEquals(Histories.filled("m", 2).heapBytes(), state.heapBytes());
     }
 
     @Test

@@ -26,7 +26,7 @@ class PlacementTest {
     private static final int FACTOR = 3;
     private static final int MOVES = 16;
 
-    private final Placement placement = new Placement(FACTOR, node -> 0);
+    private final Placement placement = new Placement(FACTOR, node -> 0, node -> Partitions.COUNT);
     private final Map<String, Set<Slot>> held = new TreeMap<>();
 
     private void join(String node) {

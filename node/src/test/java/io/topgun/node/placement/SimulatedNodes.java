@@ -105,7 +105,7 @@ final class SimulatedNodes {
                 Duration.ofSeconds(900),
                 Duration.ofSeconds(60),
                 grace);
-        placement = new Placement(replicas, node -> 0);
+        placement = new Placement(replicas, node -> 0, node -> Partitions.COUNT);
         for (int number = 0; number < count; number++) {
             machines.add(new Machine(number));
         }

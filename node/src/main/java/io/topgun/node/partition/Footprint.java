@@ -1,0 +1,37 @@
+package io.topgun.node.partition;
+
+import io.topgun.crdt.Cell;
+import io.topgun.crdt.CounterCell;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.OrCell;
+import io.topgun.crdt.ValueCell;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What entries take of the heap, reckoned from their sizes: a collector tells that only together with garbage, or hours late. The numbers
+ * are those of docs/performance.md, above what {@link Bounds#approximateBytes} counts.
+ */
+final class Footprint {
+    /** Of a {@link Slice} without rows. */
+    static final int SLICE_BYTES = 130;
+
+    private static final int ROW_BYTES = 140;
+    private static final int TAG_BYTES = 44;
+    private static final int SHARE_BYTES = 60;
+
+    private Footprint() {}
+
+    /** In bytes; 0 of no cell. */
+    static long of(String key, @Nullable Cell cell) {
+        if (cell == null) {
+            return 0;
+        }
+        long parts = switch (cell) {
+            case ValueCell value -> 0;
+            case FieldsCell fields -> 0;
+            case OrCell or -> (long) TAG_BYTES * or.tags().size();
+            case CounterCell counter -> (long) SHARE_BYTES * counter.shares().size();
+        };
+        return ROW_BYTES + Bounds.approximateBytes(key, cell) + parts;
+    }
+}
