@@ -258,6 +258,22 @@ describe('a client on a slow downlink', () => {
     vi.useRealTimers();
   });
 
+  it.each([
+    ['for a large frame that was announced, and shows meanwhile that it is there', [], 1, 4],
+    ['no longer once that frame has come', [{ type: 'NODES', urls: [] }], 2, 1],
+  ] as const)('waits %s', async (_, behind, hellos, pongs) => {
+    vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
+    await liveAt(connect(), here);
+    here.script = (message) =>
+      message.type === 'PING' && here.of('HELLO').length === 1 ? [] : null;
+    here.send({ type: 'PING', id: 250_000 });
+    if (behind.length > 0) here.send(...behind);
+    await until('the client has read it', () => here.of('PONG').length === 1);
+    for (let second = 0; second < 80; second++) await pass(1_000);
+    expect([here.of('HELLO').length, here.of('PONG').length]).toEqual([hellos, pongs]);
+    vi.useRealTimers();
+  });
+
   it('asks for an answer once it is stable again, as one ends the longer wait', async () => {
     vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
     const client = connect();

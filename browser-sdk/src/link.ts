@@ -32,6 +32,10 @@ const ANSWER_WITHIN_MS = 10_000;
 /** Less than a server waits for HELLO. */
 const TOKEN_WITHIN_MS = 8_000;
 const PATIENCE_MS_MAX = 300_000;
+/** What a link is taken to carry at least: 32 kbit/s. */
+const BYTES_PER_MS_MIN = 4;
+/** While it waits for long: a server, or a proxy, closes what is silent for a minute. */
+const SIGN_EVERY_MS = 20_000;
 /** Of a node that is connected to, while there are others. */
 const HOP_AFTER_MS = 3_000;
 /** Spreads over the other nodes' time the clients of one that is gone. */
@@ -61,6 +65,8 @@ export class Link {
   #askedAt = 0;
   #givenBytes = 0;
   #patienceMs = ANSWER_WITHIN_MS;
+  /** Of the frame that comes next, if it is large: nothing is seen of it before its end. */
+  #announcedBytes = 0;
   /** A PING is sent soon, or was sent, and nothing was heard since. */
   #isHurried = false;
   /** Since one has taken it. */
@@ -241,10 +247,12 @@ export class Link {
 
   #handle(messages: readonly (Message | Unknown)[]): void {
     const socket = this.#socket;
+    this.#announcedBytes = 0;
     for (const message of messages) {
       if (message.type === 'WELCOME') this.#welcomed(message);
       else if (message.type === 'PING') {
-        this.send([{ type: 'PONG', id: message.id, clockMs: Math.round(this.#settings.now()) }]);
+        this.#announcedBytes = message.id;
+        this.#pong(message.id);
       } else if (message.type === 'PONG' && message.id === this.#pingId) {
         this.#patienceMs = ANSWER_WITHIN_MS;
         this.#listener.onPong(message.clockMs, this.#sinceAskedMs);
@@ -255,6 +263,10 @@ export class Link {
     if (this.#state !== 'live' || socket !== this.#socket) return;
     this.#heard();
     this.#listener.onMessages(messages);
+  }
+
+  #pong(id: number): void {
+    this.send([{ type: 'PONG', id, clockMs: Math.round(this.#settings.now()) }]);
   }
 
   #welcomed(welcome: Welcome): void {
@@ -278,20 +290,26 @@ export class Link {
   }
 
   /** A connection that still takes what it was given is slow, not dead. */
-  #expectAnswer(withinMs: number): void {
+  #expectAnswer(withinMs: number, leftMs = withinMs): void {
     clearTimeout(this.#timer);
     const before = this.#givenBytes - this.#queuedBytes;
+    const stepMs = Math.min(leftMs, SIGN_EVERY_MS);
     this.#timer = setTimeout(() => {
       const isSlow = this.#queuedBytes > 0 && this.#givenBytes - this.#queuedBytes > before;
       if (isSlow) {
         this.#expectAnswer(withinMs);
         return;
       }
+      if (leftMs > stepMs) {
+        this.#pong(0);
+        this.#expectAnswer(withinMs, leftMs - stepMs);
+        return;
+      }
       // The answer may be behind a large message on a slow downlink, and would be next time.
       if (this.#state === 'live')
         this.#patienceMs = Math.min(2 * this.#patienceMs, PATIENCE_MS_MAX);
       this.dispatch('lost');
-    }, withinMs);
+    }, stepMs);
   }
 
   get #queuedBytes(): number {
@@ -316,7 +334,8 @@ export class Link {
       this.#askedAt = this.#settings.now();
       this.send([{ type: 'PING', id: ++this.#pingId }]);
       // Not less: it may be behind much that is on its way.
-      this.#expectAnswer(this.#patienceMs);
+      const withinMs = this.#patienceMs + this.#announcedBytes / BYTES_PER_MS_MIN;
+      this.#expectAnswer(Math.min(withinMs, PATIENCE_MS_MAX));
     }, ms);
   }
 }

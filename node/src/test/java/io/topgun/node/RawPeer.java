@@ -24,6 +24,7 @@ final class RawPeer implements AutoCloseable {
     static final int BINARY = 2;
     static final int FIN = 0x80;
     static final int CLOSE = 8;
+    private static final int PING = 9;
     private static final int PONG = 10;
     /** Longer than a cluster is silent while it finds out that a node is gone, which takes it some 20 s. */
     private static final int SILENCE_MS_MAX = 90_000;
@@ -141,6 +142,11 @@ final class RawPeer implements AutoCloseable {
         out.flush();
     }
 
+    /** Whether something has come that was not read. */
+    boolean hasBytes() throws IOException {
+        return in.available() > 0;
+    }
+
     /** The next message; empty when the node has closed. */
     Optional<Message> next() throws IOException {
         while (received.isEmpty() && closeCode.isEmpty()) {
@@ -159,6 +165,7 @@ final class RawPeer implements AutoCloseable {
             case CLOSE ->
                 closeCode = Optional.of(
                         payload.length < 2 ? 1005 : ByteBuffer.wrap(payload).getShort() & 0xffff);
+            case PING -> frame(FIN | PONG, payload);
             case PONG -> {}
             default -> throw new IOException("a frame of head " + head);
         }

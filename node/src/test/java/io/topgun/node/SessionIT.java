@@ -1,15 +1,26 @@
 package io.topgun.node;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Life;
+import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.CborWriter;
+import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
+import io.topgun.protocol.Op;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,6 +82,31 @@ class SessionIT {
                 least = Math.min(least, System.nanoTime() - before);
             }
             assertTrue(least < 500_000_000, "the client is asked whether it is there after 1 s: " + least);
+        }
+    }
+
+    @Test
+    void shouldShowThatItIsThereWhileALargeMessageComesAndAnnounceOneThatGoes() throws Exception {
+        byte[] value = new CborWriter().bytes(new byte[100_000]).toByteArray();
+        Op op = new Op(
+                1, "large", "k", ValueCell.set(Stamp.of(System.currentTimeMillis(), 0, "w"), value, Life.FOREVER));
+        byte[] frame = RawPeer.toFrame(
+                RawPeer.FIN | RawPeer.BINARY,
+                MessageCodec.encode(new Message.Ops(Level.PERSISTED, List.of(op), List.of())));
+        try (RawPeer peer = RawPeer.greeted(node.port(), "w")) {
+            AtomicInteger sent = new AtomicInteger();
+            await().atMost(Duration.ofSeconds(30))
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> {
+                        peer.raw(new byte[] {frame[sent.getAndIncrement()]});
+                        return peer.hasBytes();
+                    });
+            assertEquals(0, peer.expect(Message.Ping.class).id());
+            peer.raw(Arrays.copyOfRange(frame, sent.get(), frame.length));
+            peer.send(new Message.Subscribe(1, List.of("large"), Map.of()));
+            while (!(peer.next().orElseThrow() instanceof Message.Ping ping && ping.id() > value.length)) {
+                // Its entry comes as a change or in a snapshot.
+            }
         }
     }
 

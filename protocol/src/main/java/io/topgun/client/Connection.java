@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ final class Connection implements WireClient.Listener {
     private final long patienceMs;
     private final AtomicInteger framesOut = new AtomicInteger();
     private final AtomicInteger framesTaken = new AtomicInteger();
+    private final AtomicBoolean hasPiece = new AtomicBoolean();
 
     private State state = State.OPENING;
     private Heartbeat heartbeat;
@@ -145,6 +147,9 @@ final class Connection implements WireClient.Listener {
             return;
         }
         long nowMs = elapsedMs.getAsLong();
+        if (hasPiece.getAndSet(false) && state == State.LIVE) {
+            heartbeat.heard();
+        }
         heartbeat.frames(framesOut.get(), framesTaken.get(), nowMs);
         if (heartbeat.isOver(nowMs)) {
             silent = state == State.LIVE;
@@ -167,6 +172,12 @@ final class Connection implements WireClient.Listener {
     @Override
     public void onFrame(List<Message> messages) {
         turns.execute(() -> receive(messages));
+    }
+
+    /** Over a slow link a large frame takes longer than any answer may. */
+    @Override
+    public void onPiece() {
+        hasPiece.set(true);
     }
 
     private void receive(List<Message> messages) {

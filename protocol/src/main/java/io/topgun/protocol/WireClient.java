@@ -42,6 +42,9 @@ public final class WireClient implements AutoCloseable {
     public interface Listener {
         void onFrame(List<Message> messages);
 
+        /** A part of a frame has come, and not the last. */
+        default void onPiece() {}
+
         /** The connection is over; called once. */
         void onClosed(int code, String reason);
     }
@@ -182,6 +185,8 @@ public final class WireClient implements AutoCloseable {
                 }
                 pieces.reset();
                 listener.onFrame(messages);
+            } else {
+                listener.onPiece();
             }
             socket.request(1);
             return null;

@@ -1,11 +1,26 @@
 package io.topgun.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Partitions;
 import io.topgun.protocol.FramePeer;
+import io.topgun.protocol.Level;
+import io.topgun.protocol.Limits;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.MessageCodec;
+import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ConnectionTest {
     @Test
@@ -17,5 +32,59 @@ class ConnectionTest {
             connection.open(URI.create("ws://127.0.0.1:" + peer.port() + "/sync"));
             assertThrows(IOException.class, peer::nextFrame); // no farewell, to whose answer nobody would listen
         }
+    }
+
+    @Test
+    @Timeout(30)
+    void shouldTakeThePiecesOfAFrameForSignsOfLife() throws Exception {
+        AtomicLong nowMs = new AtomicLong();
+        BlockingQueue<Runnable> turns = new LinkedBlockingQueue<>();
+        try (FramePeer peer = new FramePeer()) {
+            Connection connection = new Connection(new Silent(), turns::add, nowMs::get, 10_000, 10_000);
+            connection.open(URI.create("ws://127.0.0.1:" + peer.port() + "/sync"));
+            peer.send(
+                    0x82,
+                    MessageCodec.encode(new Message.Welcome(
+                            3, 0, "n", Partitions.COUNT, Level.APPLIED, Level.APPLIED, Limits.defaults())));
+            while (!connection.isLive()) {
+                turns.take().run();
+            }
+            peer.nextFrame();
+            nowMs.set(15_000);
+            connection.tick();
+            assertEquals(List.of(new Message.Ping(1)), MessageCodec.decode(peer.nextFrame(), Limits.defaults()));
+
+            peer.send(0x02, new byte[100]);
+            peer.send(0x89, new byte[0]);
+            peer.nextFrame(); // its pong: the piece has come
+            nowMs.set(29_000);
+            connection.tick();
+
+            assertTrue(connection.isLive());
+            connection.close();
+        }
+    }
+
+    /** Greets, and does nothing else. */
+    private static final class Silent implements Connection.Owner {
+        @Override
+        public CompletableFuture<Message.Hello> hello() {
+            return CompletableFuture.completedFuture(Message.Hello.of("w", Optional.empty(), 0, "test"));
+        }
+
+        @Override
+        public void onLive(Message.Welcome welcome, long roundTripMs) {}
+
+        @Override
+        public void onFrame(List<Message> messages) {}
+
+        @Override
+        public void onTime(long serverMs, long roundTripMs) {}
+
+        @Override
+        public void onLost(String why) {}
+
+        @Override
+        public void onRefused(ProtocolException why) {}
     }
 }

@@ -17,6 +17,9 @@ import java.util.Set;
 
 /** A subscription on its way to being live: which partitions were read, and from which position the others are. */
 final class CatchUp {
+    /** What it is told while others wait: a small map is whole after few turns. */
+    private static final int TURN_BYTES = 32 << 10;
+
     private final long subId;
     private final Set<String> maps;
     private final Map<Integer, Position> positions;
@@ -28,6 +31,7 @@ final class CatchUp {
     /** Partitions of which the client may not be any more where it said. */
     private final BitSet forgotten = new BitSet(Partitions.COUNT);
 
+    private long turnBytes;
     private int next;
     private int left = Partitions.COUNT;
 
@@ -105,6 +109,14 @@ final class CatchUp {
                 && !chunk.more()
                 && chunk.entries().isEmpty()
                 && chunk.next().seq() == position.seq();
+    }
+
+    /** It is told this while others wait; whether these come first now. */
+    boolean isTurnOver(ReadReply told) {
+        turnBytes += told.approximateBytes();
+        boolean isOver = turnBytes >= TURN_BYTES;
+        turnBytes = isOver ? 0 : turnBytes;
+        return isOver;
     }
 
     /** A partition was read to its end, or is as the client left it. */

@@ -12,7 +12,6 @@ import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /**
  * What a connection still has to be sent; drained only when its socket asks.
@@ -32,15 +32,17 @@ final class Outbox {
     /** Messages of its own that may wait before those who add in bulk hold back; each is a chunk of at most {@code chunkBytes}. */
     private static final int OWN_MESSAGES_MAX = 16;
 
-    private static final int GATHERED_SNAPSHOTS_MAX = 12;
+    static final int GATHERED_SNAPSHOTS_MAX = 12;
     private static final int GATHERED_ENTRIES_MAX = 256;
 
-    private final int frameBytes;
+    private final IntSupplier frameBytes;
     private final int deltaBytesMax;
     private final Runnable onOverflow;
     private ArrayDeque<Waiting> messages = new ArrayDeque<>();
     private final LinkedHashMap<Integer, List<SharedDelta>> deltas = new LinkedHashMap<>();
-    private final Map<Integer, Cursor> behind = new HashMap<>();
+    /** The longest behind comes first: while changes outrun the link, those that were just read are so again before all were. */
+    private final Map<Integer, Cursor> behind = new LinkedHashMap<>();
+
     private final Set<Integer> readAgain = new HashSet<>();
     private Optional<SharedFrame> whole = Optional.empty();
     private long deltaBytes;
@@ -61,7 +63,7 @@ final class Outbox {
      * @param deltaBytesMax bytes of waiting changes at most
      * @param onOverflow told when they are let go
      */
-    Outbox(int frameBytes, int deltaBytesMax, Runnable onOverflow) {
+    Outbox(IntSupplier frameBytes, int deltaBytesMax, Runnable onOverflow) {
         this.frameBytes = frameBytes;
         this.deltaBytesMax = deltaBytesMax;
         this.onOverflow = onOverflow;
@@ -90,7 +92,7 @@ final class Outbox {
 
     /** Whether those who add in bulk are to hold back. What is shared is here anyway, so of that there may be a frame. */
     boolean isFull() {
-        return messages.size() - sharedSnapshots >= OWN_MESSAGES_MAX || sharedBytes >= frameBytes;
+        return messages.size() - sharedSnapshots >= OWN_MESSAGES_MAX || sharedBytes >= frameBytes.getAsInt();
     }
 
     /** Whether there is nothing but a few small SNAPSHOTs, which may wait for others to go in one frame with. */
@@ -109,8 +111,7 @@ final class Outbox {
         if (messages.isEmpty()
                 && whole.isEmpty()
                 && deltas.isEmpty()
-                && behind.isEmpty()
-                && readAgain.isEmpty()
+                && !isBehind()
                 && frame.bytes().length <= deltaBytesMax
                 && !closing) {
             whole = Optional.of(frame);
@@ -210,6 +211,18 @@ final class Outbox {
         readAgain.remove(partition);
     }
 
+    /** Whether changes were let go, and are not all read again. */
+    boolean isBehind() {
+        return !behind.isEmpty() || !readAgain.isEmpty();
+    }
+
+    /** The next frame as {@link #poll} gives it, but that live changes go on waiting. */
+    Optional<byte[]> pollMessages() {
+        return messages.isEmpty()
+                ? Optional.empty()
+                : Optional.of(frameOfMessages().toByteArray());
+    }
+
     /** The next frame: whole messages up to about {@code frameBytes}; empty if there is nothing to send. */
     Optional<byte[]> poll(Set<String> maps) {
         if (isEmpty()) {
@@ -223,13 +236,10 @@ final class Outbox {
             return Optional.of(shared);
         }
         split();
-        CborWriter frame = new CborWriter();
-        while (!messages.isEmpty() && frame.size() < frameBytes) {
-            encode(next(), frame);
-        }
+        CborWriter frame = frameOfMessages();
         Iterator<Map.Entry<Integer, List<SharedDelta>>> waiting =
                 deltas.entrySet().iterator();
-        while (waiting.hasNext() && frame.size() < frameBytes) {
+        while (waiting.hasNext() && frame.size() < frameBytes.getAsInt()) {
             Map.Entry<Integer, List<SharedDelta>> partition = waiting.next();
             if (!readAgain.contains(partition.getKey())) {
                 write(partition.getValue(), maps, frame);
@@ -237,6 +247,14 @@ final class Outbox {
             }
         }
         return Optional.of(frame.toByteArray());
+    }
+
+    private CborWriter frameOfMessages() {
+        CborWriter frame = new CborWriter();
+        while (!messages.isEmpty() && frame.size() < frameBytes.getAsInt()) {
+            encode(next(), frame);
+        }
+        return frame;
     }
 
     private Waiting next() {

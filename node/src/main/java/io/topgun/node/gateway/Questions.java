@@ -3,6 +3,8 @@ package io.topgun.node.gateway;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.Prefixes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -11,10 +13,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * What a session has asked and has no whole answer to. Each question has a tag that is never used again: an answer that comes after its
@@ -30,7 +34,47 @@ final class Questions {
         record Begin(CatchUp catchUp, Cursor from) implements Purpose {}
 
         /** A FETCH or PICK: how many prefixes it has, and how it is asked with a tag. */
-        record Fetch(long subId, int prefixes, LongFunction<PartitionReplica.Command> question) implements Purpose {}
+        record Fetch(long subId, int prefixes, LongFunction<PartitionReplica.Command> question) implements Purpose {
+            static Fetch of(Message.Fetch fetch, Pace pace, ActorRef<ReadReply> replyTo) {
+                String map = fetch.map();
+                OptionalInt width = fetch.width();
+                return new Fetch(fetch.subId(), 0, tag -> {
+                    if (fetch.buckets().isEmpty()) {
+                        return new PartitionReplica.ReadDigests(
+                                tag, map, fetch.depth(), width.orElse(Prefixes.WIDTH_MAX), replyTo);
+                    }
+                    return width.isPresent()
+                            ? new PartitionReplica.ReadKeys(
+                                    tag,
+                                    map,
+                                    fetch.depth(),
+                                    width.getAsInt(),
+                                    fetch.buckets(),
+                                    pace.chunkBytes(),
+                                    replyTo)
+                            : new PartitionReplica.ReadBuckets(
+                                    tag, map, fetch.depth(), fetch.buckets(), pace.chunkBytes(), replyTo);
+                });
+            }
+
+            static Fetch of(Message.Pick pick, Pace pace, ActorRef<ReadReply> replyTo) {
+                int prefixes = 0;
+                for (Prefixes bucket : pick.buckets()) {
+                    prefixes += bucket.prefixes().size();
+                }
+                return new Fetch(
+                        pick.subId(),
+                        prefixes,
+                        tag -> new PartitionReplica.PickCells(
+                                tag,
+                                pick.map(),
+                                pick.depth(),
+                                pick.width(),
+                                pick.buckets(),
+                                pace.chunkBytes(),
+                                replyTo));
+            }
+        }
 
         /** A subscription that has ended meanwhile. The replica is still busy with it. */
         record None() implements Purpose {}
@@ -49,7 +93,7 @@ final class Questions {
             this(partition, purpose, 1);
         }
 
-        private boolean isOf(long subId) {
+        boolean isOf(long subId) {
             return switch (purpose) {
                 case Purpose.Fetch fetch -> fetch.subId() == subId;
                 case Purpose.Begin begin -> begin.catchUp().subId() == subId;
@@ -96,13 +140,21 @@ final class Questions {
         return tag;
     }
 
-    /** Notes that something is to be asked before anything new. */
+    /** Notes that something is to be asked before anything new of its kind. */
     void hold(Question question) {
         held.add(question);
     }
 
-    Optional<Question> takeHeld() {
-        return Optional.ofNullable(held.poll());
+    /** Takes the first such one that is held. */
+    Optional<Question> takeHeld(Predicate<Question> such) {
+        for (Iterator<Question> all = held.iterator(); all.hasNext(); ) {
+            Question question = all.next();
+            if (such.test(question)) {
+                all.remove();
+                return Optional.of(question);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether all that is under way is such. */

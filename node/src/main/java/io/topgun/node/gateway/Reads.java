@@ -10,7 +10,6 @@ import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Position;
-import io.topgun.protocol.Prefixes;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,18 +18,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * What one connection has to ask the replicas: subscriptions that catch up, FETCHes, what its slow socket made us let go, and what other
  * sources bring.
  *
- * <p>So many questions at a time as the settings say, and none while enough answers wait for the socket.
+ * <p>So many questions at a time as the settings say, and none while enough answers wait for the socket or are on their way. Each of
+ * these kinds may be more than a link carries, so they take turns, and so do subscriptions.
  */
 final class Reads {
-    private final SessionSettings settings;
+    private static final int KINDS = 4;
+
+    private final int readsMax;
+    private final Pace pace;
     private final Grid grid;
     private final Outbox outbox;
     private final Subscriptions subscriptions;
@@ -39,7 +42,7 @@ final class Reads {
     private final Map<Long, Long> tags = new HashMap<>();
 
     private final Map<Long, CatchUp> waitingForHub = new HashMap<>();
-    private final Map<Long, CatchUp> catchingUp = new LinkedHashMap<>();
+    private final SequencedMap<Long, CatchUp> catchingUp = new LinkedHashMap<>();
     private final WaitingFetches fetches = new WaitingFetches();
     private final Questions questions;
     /** Partitions of whose new source the client is still to get the digests. */
@@ -47,11 +50,13 @@ final class Reads {
 
     private SourceTable sources = SourceTable.NONE;
     private long nextTag;
+    private int turn;
     private boolean stopped;
 
     /** No questions. */
-    Reads(SessionSettings settings, Grid grid, Outbox outbox, Subscriptions subscriptions, Answers.Address answers) {
-        this.settings = settings;
+    Reads(int readsMax, Pace pace, Grid grid, Outbox outbox, Subscriptions subscriptions, Answers.Address answers) {
+        this.readsMax = readsMax;
+        this.pace = pace;
         this.grid = grid;
         this.outbox = outbox;
         this.subscriptions = subscriptions;
@@ -135,44 +140,17 @@ final class Reads {
 
     /** A FETCH for a map of a subscription; false if it is too much. */
     boolean fetch(Message.Fetch fetch) {
-        int bytesMax = settings.chunkBytes();
-        OptionalInt width = fetch.width();
-        LongFunction<PartitionReplica.Command> question = tag -> {
-            if (fetch.buckets().isEmpty()) {
-                return new PartitionReplica.ReadDigests(
-                        tag, fetch.map(), fetch.depth(), width.orElse(Prefixes.WIDTH_MAX), replies);
-            }
-            return width.isPresent()
-                    ? new PartitionReplica.ReadKeys(
-                            tag, fetch.map(), fetch.depth(), width.getAsInt(), fetch.buckets(), bytesMax, replies)
-                    : new PartitionReplica.ReadBuckets(
-                            tag, fetch.map(), fetch.depth(), fetch.buckets(), bytesMax, replies);
-        };
-        return add(
-                fetch.depth(),
-                fetch.buckets().size(),
-                new Question(fetch.partition(), new Purpose.Fetch(fetch.subId(), 0, question)));
+        return add(fetch.partition(), fetch.depth(), fetch.buckets(), Purpose.Fetch.of(fetch, pace, replies));
     }
 
     /** A PICK for a map of a subscription; false if it is too much. */
     boolean pick(Message.Pick pick) {
-        int prefixes = 0;
-        for (Prefixes bucket : pick.buckets()) {
-            prefixes += bucket.prefixes().size();
-        }
-        LongFunction<PartitionReplica.Command> question = tag -> new PartitionReplica.PickCells(
-                tag, pick.map(), pick.depth(), pick.width(), pick.buckets(), settings.chunkBytes(), replies);
-        return add(
-                pick.depth(),
-                pick.buckets().size(),
-                new Question(pick.partition(), new Purpose.Fetch(pick.subId(), prefixes, question)));
+        return add(pick.partition(), pick.depth(), pick.buckets(), Purpose.Fetch.of(pick, pace, replies));
     }
 
-    private boolean add(int depth, int buckets, Question fetch) {
-        boolean added = fetches.add(depth, buckets, fetch);
-        if (added) {
-            readOn();
-        }
+    private boolean add(int partition, int depth, List<?> buckets, Purpose.Fetch fetch) {
+        boolean added = fetches.add(depth, buckets.size(), new Question(partition, fetch));
+        readOn();
         return added;
     }
 
@@ -192,6 +170,7 @@ final class Reads {
         Optional<Source> source = sources.of(reply.partition());
         if (asked.isPresent() && source.isPresent()) {
             int ref = source.get().ref();
+            pace.answered(reply.approximateBytes());
             switch (asked.get().purpose()) {
                 case Purpose.Behind behind -> onReadBehind(behind, reply, ref);
                 case Purpose.Begin begin -> onReadToBegin(begin.catchUp(), reply, ref);
@@ -213,7 +192,7 @@ final class Reads {
             onChunkBehind(behind, chunk, ref);
         } else if (reply instanceof ReadReply.Digests digests) {
             subscriptions.with(digests.map()).stream()
-                    .filter(subId -> !isWaitingForHub(subId))
+                    .filter(subId -> !waitingForHub.containsKey(tag(subId)))
                     .forEach(subId -> outbox.add(CatchUp.toMessage(subId, digests, ref)));
             if (done) {
                 readAgainDone(reply.partition());
@@ -249,8 +228,8 @@ final class Reads {
         readAgainDone(partition);
     }
 
-    private boolean isWaitingForHub(long subId) {
-        return waitingForHub.containsKey(Objects.requireNonNull(tags.get(subId)));
+    private long tag(long subId) {
+        return Objects.requireNonNull(tags.get(subId));
     }
 
     private void readAgainDone(int partition) {
@@ -276,70 +255,88 @@ final class Reads {
     private void endIfDone(CatchUp catchUp) {
         if (catchUp.isDone()) {
             outbox.add(new Message.Synced(catchUp.subId()));
-            catchingUp.remove(Objects.requireNonNull(tags.get(catchUp.subId())));
+            catchingUp.remove(tag(catchUp.subId()));
         }
     }
 
-    /** Asks where there is room: first for the rest of what is begun, then for what was let go, then for subscriptions that are catching up. */
+    /** Asks where there is room. */
     void readOn() {
-        while (mayRead()) {
-            Optional<Question> rest = questions.takeHeld();
-            if (rest.isEmpty()) {
-                break;
-            }
-            if (rest.get().purpose() instanceof Purpose.Behind behind) { // of the maps that there are by now
-                askBehind(rest.get().partition(), behind.from(), behind.clientSeq());
-            } else {
-                ask(rest.get());
-            }
-        }
-        while (mayRead()) {
-            Optional<Map.Entry<Integer, Cursor>> behind = outbox.takeBehind();
-            if (behind.isEmpty()) {
-                break;
-            }
-            Cursor from = behind.get().getValue();
-            askBehind(behind.get().getKey(), from, from.seq());
-        }
-        while (mayRead()) {
-            Optional<Question> fetch = fetches.take();
-            if (fetch.isEmpty()) {
-                break;
-            }
-            ask(fetch.get());
-        }
-        if (mayRead()) {
-            List.copyOf(catchingUp.values()).forEach(this::readOn);
-        }
-    }
-
-    private void readOn(CatchUp catchUp) {
-        while (mayRead()) {
-            OptionalInt partition = catchUp.next();
-            if (partition.isEmpty()) {
-                return;
-            }
-            begin(catchUp, partition.getAsInt());
+        for (int idle = 0; idle < KINDS && mayRead(); turn = (turn + 1) % KINDS) {
+            boolean hasAsked = switch (turn) {
+                case 0 -> readBehind();
+                case 1 -> readOnBehind();
+                // What a new source answers before its digests is dropped, and would keep the place of their question.
+                case 2 -> (!unannounced.isEmpty() && readBehind()) || readFetched();
+                default -> readToBegin();
+            };
+            idle = hasAsked ? 0 : idle + 1;
         }
     }
 
     private boolean mayRead() {
-        return questions.count() < settings.readsMax() && !outbox.isFull() && !stopped;
+        int underWay = questions.count();
+        return underWay < readsMax && pace.mayAsk(underWay) && !outbox.isFull() && !stopped && !awaitProbe();
     }
 
-    private void begin(CatchUp catchUp, int partition) {
+    /** Whether enough is on its way. While too many FETCHes wait the socket is not read, so no answer to a probe would be. */
+    boolean awaitProbe() {
+        return !pace.isOpen() && !isFull();
+    }
+
+    private boolean readOnBehind() {
+        Optional<Question> rest = questions.takeHeld(held -> held.purpose() instanceof Purpose.Behind);
+        if (rest.isPresent() && rest.get().purpose() instanceof Purpose.Behind behind) {
+            askBehind(rest.get().partition(), behind.from(), behind.clientSeq()); // of the maps that there are by now
+        }
+        return rest.isPresent();
+    }
+
+    private boolean readBehind() {
+        Optional<Map.Entry<Integer, Cursor>> gap = outbox.takeBehind();
+        gap.ifPresent(
+                one -> askBehind(one.getKey(), one.getValue(), one.getValue().seq()));
+        return gap.isPresent();
+    }
+
+    private boolean readFetched() {
+        Optional<Question> fetch = fetches.take();
+        fetch.ifPresent(this::ask);
+        return fetch.isPresent();
+    }
+
+    private boolean readToBegin() {
+        return !catchingUp.isEmpty()
+                && List.copyOf(catchingUp.values()).stream().anyMatch(this::readOn);
+    }
+
+    /** Goes on up to one question; false if nothing is left to ask. */
+    private boolean readOn(CatchUp catchUp) {
+        Optional<Question> next = questions.takeHeld(held -> held.isOf(catchUp.subId()));
+        while (next.isEmpty() && mayRead()) {
+            OptionalInt partition = catchUp.next();
+            if (partition.isEmpty()) {
+                return false;
+            }
+            next = begin(catchUp, partition.getAsInt());
+        }
+        next.ifPresent(this::ask);
+        return true;
+    }
+
+    /** Returns the question that it takes, if any. */
+    private Optional<Question> begin(CatchUp catchUp, int partition) {
         Optional<Source> source = sources.of(partition);
         if (source.isEmpty()) {
             catchUp.compare(partition); // when there is one
-            return;
+            return Optional.empty();
         }
         Cursor from = catchUp.start(partition, source.get(), grid);
         if (catchUp.mayTrustLogs() && tellUnasked(catchUp, partition, source.get(), from)) {
             catchUp.done(partition);
             endIfDone(catchUp);
-        } else {
-            ask(new Question(partition, new Purpose.Begin(catchUp, from)));
+            return Optional.empty();
         }
+        return Optional.of(new Question(partition, new Purpose.Begin(catchUp, from)));
     }
 
     /** Answers without a question where the replica has nothing of the maps, or has just told others; returns whether it has. */
@@ -350,14 +347,23 @@ final class Reads {
             return true;
         }
         Optional<SharedChunk> shared = grid.recent(source, partition, catchUp.maps(), from);
-        shared.filter(one -> !catchUp.isUnchanged(one.chunk()))
-                .ifPresent(one -> outbox.add(CatchUp.toMessage(catchUp.subId(), one.chunk(), 0), one.block()));
+        shared.filter(one -> !catchUp.isUnchanged(one.chunk())).ifPresent(one -> {
+            outbox.add(CatchUp.toMessage(catchUp.subId(), one.chunk(), 0), one.block());
+            endTurnIfOver(catchUp, one.chunk());
+        });
         return shared.isPresent();
     }
 
     private void tell(CatchUp catchUp, ReadReply reply, int ref) {
         if (!catchUp.isUnchanged(reply)) {
             outbox.add(CatchUp.toMessage(catchUp.subId(), reply, ref));
+            endTurnIfOver(catchUp, reply);
+        }
+    }
+
+    private void endTurnIfOver(CatchUp catchUp, ReadReply told) {
+        if (catchingUp.size() > 1 && catchUp.isTurnOver(told)) {
+            catchingUp.putLast(tag(catchUp.subId()), catchUp);
         }
     }
 
@@ -386,6 +392,6 @@ final class Reads {
     }
 
     private PartitionReplica.Command read(long tag, Set<String> maps, Cursor from) {
-        return new PartitionReplica.Read(tag, maps, from, settings.chunkBytes(), replies);
+        return new PartitionReplica.Read(tag, maps, from, pace.chunkBytes(), replies);
     }
 }

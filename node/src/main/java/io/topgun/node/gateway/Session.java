@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -50,6 +51,7 @@ final class Session {
     private final SessionMetrics metrics;
     private final Subscriber subscriber;
     private final OpsInFlight inFlight;
+    private final Pace pace;
     private final Outbox outbox;
     private final Reads reads;
     private final Subscriptions subscriptions = new Subscriptions();
@@ -72,8 +74,9 @@ final class Session {
         this.metrics = metrics;
         this.subscriber = ports.subscriber();
         this.inFlight = new OpsInFlight(grid, ports.whenDone());
-        this.outbox = new Outbox(settings.frameBytes(), settings.outboxBytesMax(), metrics::overflowed);
-        this.reads = new Reads(settings, grid, outbox, subscriptions, ports.answers());
+        this.pace = new Pace(settings.frameBytes(), settings.chunkBytes(), wallMs);
+        this.outbox = new Outbox(pace::frameBytes, settings.outboxBytesMax(), metrics::overflowed);
+        this.reads = new Reads(settings.readsMax(), pace, grid, outbox, subscriptions, ports.answers());
     }
 
     /** Ways back into the session's thread. */
@@ -102,12 +105,27 @@ final class Session {
     }
 
     Optional<byte[]> poll() {
-        if (closing.isEmpty() && outbox.mayGather() && reads.awaitAnswersOfThisNode()) {
+        if (closing.isEmpty() && outbox.mayGather() && pace.mayGather() && reads.awaitAnswersOfThisNode()) {
             return Optional.empty();
         }
-        Optional<byte[]> frame = outbox.poll(subscriptions.told());
+        // To probe for live changes would cost every subscriber: they count once they have outrun its link.
+        boolean isBehind = outbox.isBehind();
+        boolean isPaced = isBehind || outbox.messageCount() > 0;
+        Optional<byte[]> frame =
+                isBehind && reads.awaitProbe() ? outbox.pollMessages() : outbox.poll(subscriptions.told());
+        int bytes = frame.isPresent() ? frame.get().length : 0;
+        pace.sent(isPaced || pace.isLarge(bytes) ? bytes : 0);
         reads.readOn();
         return frame;
+    }
+
+    Pace pace() {
+        return pace;
+    }
+
+    void onProbeAnswered(long number) {
+        pace.arrived(number);
+        reads.readOn();
     }
 
     void onFrame(byte[] frame) {
@@ -118,13 +136,10 @@ final class Session {
                 }
             }
         } catch (ProtocolException e) {
-            fail(e.code(), text(e));
+            fail(e.code(), Objects.requireNonNullElse(e.getMessage(), e.code().name()));
         }
-    }
-
-    private static String text(ProtocolException e) {
-        String message = e.getMessage();
-        return message == null ? e.code().name() : message;
+        pace.heard(frame.length);
+        reads.readOn();
     }
 
     private void onMessage(Message message) {
@@ -368,7 +383,7 @@ final class Session {
         outbox.add(new Message.Error(code, text, about));
     }
 
-    /** Nothing came for a while: ask whether the client is there. */
+    /** No message came for a while: asks whether the client is there, and shows it that the node is. */
     void ping() {
         if (greeted) {
             outbox.add(new Message.Ping(0));

@@ -10,10 +10,13 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.topgun.node.clock.NodeClock;
 import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.hub.Subscriber;
 import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.MessageCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +44,9 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
     /** Period after which an answer that has not come is taken for lost; between once and twice of it passes. */
     private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(5);
 
+    private static final long SIGN_EVERY_MS = 2_000;
+    private static final long NO_PIECE = Long.MIN_VALUE;
+
     private final Shared shared;
     private @Nullable ChannelHandlerContext context;
     private @Nullable Session session;
@@ -49,6 +55,10 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
     private @Nullable Future<?> deadline;
 
     private Optional<byte[]> ping = Optional.empty();
+    /** Since when pieces of a message come of which its sender has had no sign. */
+    private long pieceMs = NO_PIECE;
+
+    private boolean hasReadWhole;
     private boolean pumpIsDue;
     private boolean awaitsAnswers;
     private boolean silent;
@@ -172,9 +182,11 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
     @Override
     public void channelRead(ChannelHandlerContext from, Object message) {
         silent = false;
+        hasReadWhole = true;
         switch ((WebSocketFrames.Received) message) {
             case WebSocketFrames.Received.Message frame -> onFrame(frame.bytes());
             case WebSocketFrames.Received.Ping some -> ping = Optional.of(some.payload());
+            case WebSocketFrames.Received.Pong pong -> session().onProbeAnswered(pong.number());
             case WebSocketFrames.Received.Close close -> onPeerClose(close.code());
             case WebSocketFrames.Received.Violation bad -> {
                 violated = true;
@@ -216,7 +228,23 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
 
     @Override
     public void channelReadComplete(ChannelHandlerContext from) {
+        if (hasReadWhole) {
+            pieceMs = NO_PIECE;
+        } else {
+            onPiece(NodeClock.awakeMs());
+        }
+        hasReadWhole = false;
         pump();
+    }
+
+    /** Over a slow link a message may take longer than its sender waits for a sign of life. */
+    private void onPiece(long nowMs) {
+        if (pieceMs == NO_PIECE) {
+            pieceMs = nowMs;
+        } else if (nowMs - pieceMs >= SIGN_EVERY_MS) {
+            pieceMs = nowMs;
+            session().ping();
+        }
     }
 
     @Override
@@ -313,8 +341,18 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
             ping = Optional.empty();
             return true;
         }
+        Pace pace = session().pace();
+        if (pace.isProbeDue()) {
+            write(WebSocketFrames.ping(pace.probe()));
+            return true;
+        }
         Optional<byte[]> frame = session().poll();
         if (frame.isPresent()) {
+            if (pace.isLarge(frame.get().length)) {
+                // A browser sees nothing of it until its end, and is to wait for that.
+                write(WebSocketFrames.binary(
+                        context().alloc(), MessageCodec.encode(new Message.Ping(frame.get().length))));
+            }
             write(WebSocketFrames.binary(context().alloc(), frame.get()));
             return true;
         }

@@ -54,6 +54,9 @@ final class WebSocketFrames extends ChannelInboundHandlerAdapter {
         @SuppressWarnings("ArrayRecordComponent") // shared bytes, never changed and never compared
         record Ping(byte[] payload) implements Received {}
 
+        /** The answer to a ping of ours. */
+        record Pong(long number) implements Received {}
+
         /** The peer closes; {@link #NO_CODE} where it gave none. */
         record Close(int code) implements Received {}
 
@@ -106,7 +109,10 @@ final class WebSocketFrames extends ChannelInboundHandlerAdapter {
             case WebSocketFrame other when broken -> Optional.empty();
             case BinaryWebSocketFrame message -> Optional.of(new Received.Message(bytes(message)));
             case PingWebSocketFrame ping -> Optional.of(new Received.Ping(bytes(ping)));
-            case PongWebSocketFrame pong -> Optional.empty();
+            case PongWebSocketFrame pong ->
+                pong.content().readableBytes() == Long.BYTES
+                        ? Optional.of(new Received.Pong(pong.content().readLong()))
+                        : Optional.empty();
             case TextWebSocketFrame text -> Optional.of(new Received.Violation(UNACCEPTABLE, "binary messages only"));
             default -> Optional.of(new Received.Violation(PROTOCOL_ERROR, "not a frame that may come here"));
         };
@@ -148,6 +154,10 @@ final class WebSocketFrames extends ChannelInboundHandlerAdapter {
             frame.writeByte(LENGTH_OF_64_BITS).writeLong(bytes.length);
         }
         return frame.writeBytes(bytes);
+    }
+
+    static WebSocketFrame ping(long number) {
+        return new PingWebSocketFrame(Unpooled.copyLong(number));
     }
 
     static WebSocketFrame pong(byte[] payload) {

@@ -13,6 +13,22 @@ public sealed interface ReadReply extends ClusterMessage {
     /** The partition that answers. */
     int partition();
 
+    /** Size of its entries on the wire, about. */
+    default long approximateBytes() {
+        List<Entry> entries = switch (this) {
+            case Chunk chunk -> chunk.entries();
+            case Buckets buckets -> buckets.entries();
+            case Cells cells -> cells.entries();
+            case Digests digests -> List.of();
+            case Keys keys -> List.of();
+        };
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += PartitionState.approximateBytes(entry);
+        }
+        return bytes;
+    }
+
     /** What changed, up to the cursor, from where to read on if there is more; pruned at the frontier, which is 0 if there is none. */
     record Chunk(long tag, int partition, Cursor next, boolean more, List<Entry> entries, long frontierMs)
             implements ReadReply {}

@@ -29,7 +29,7 @@ class OutboxTest {
     private static final Set<String> MAP = Set.of("m");
 
     private int overflows;
-    private final Outbox outbox = new Outbox(1000, 10_000, () -> overflows++);
+    private final Outbox outbox = new Outbox(() -> 1000, 10_000, () -> overflows++);
 
     private List<Message> poll() {
         return messages(outbox.poll(MAP));

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
 /** A session with both its sides in hand: what it asks waits until a test answers it. */
@@ -44,6 +45,7 @@ final class SessionPeer {
     final List<Asked> asked = new ArrayList<>();
     final List<Apply> submitted = new ArrayList<>();
     final Session session;
+    long nowMs = 1_000;
     SourceTable sources = table(OWN);
     /** The highest that the cluster reaches. */
     Level level;
@@ -55,6 +57,8 @@ final class SessionPeer {
     Absent absent = (source, partition, from) -> List.of();
     /** What the hub does with the interest that it is told. */
     LongConsumer told = this::tellInterest;
+    /** What the client does with a probe. */
+    LongConsumer probed = number -> session().onProbeAnswered(number);
 
     /** Whether the log of a partition ends with a change. */
     @FunctionalInterface
@@ -94,7 +98,7 @@ final class SessionPeer {
                 settings,
                 new Session.Host("node", STORE, INCARNATION, () -> this.level, List::of),
                 new HeldGrid(),
-                () -> 1_000,
+                () -> nowMs,
                 new SessionMetrics(new SimpleMeterRegistry()),
                 new Session.Ports(
                         new Deaf(),
@@ -116,6 +120,12 @@ final class SessionPeer {
     /** A partition has another source from now on, or none. */
     void switchTo(int partition, Optional<Source> source) {
         sources = sources.with(Map.of(partition, source));
+        session.onSources(sources);
+    }
+
+    /** So have several, all at once. */
+    void switchTo(IntStream partitions, Source source) {
+        partitions.forEach(partition -> sources = sources.with(Map.of(partition, Optional.of(source))));
         session.onSources(sources);
     }
 
@@ -161,6 +171,9 @@ final class SessionPeer {
 
     /** The messages of the next frame. */
     List<Message> poll() {
+        if (session.pace().isProbeDue()) {
+            probed.accept(session.pace().probe());
+        }
         return Changes.messages(session.poll());
     }
 

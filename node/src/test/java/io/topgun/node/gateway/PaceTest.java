@@ -1,0 +1,138 @@
+package io.topgun.node.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A link with a buffer that takes everything, millisecond by millisecond. */
+class PaceTest {
+    private static final int MAX = 128 << 10;
+
+    private long nowMs;
+    private final Pace pace = new Pace(MAX, MAX, () -> nowMs);
+    private final Queue<Answer> answers = new ArrayDeque<>();
+    /** When the link will have carried all that it was given. */
+    private double freeMs;
+
+    private int upBytesPerMs;
+    private double idleMs;
+    private double waitMsMax;
+
+    private record Answer(long number, double atMs) {}
+
+    /** Sends for a while all that it may, which is as many chunks as a session asks for at a time. */
+    private void send(long forMs, int kbitPerSecond, int roundTripMs) {
+        idleMs = 0;
+        waitMsMax = 0;
+        for (long endMs = nowMs + forMs; nowMs < endMs; nowMs++) {
+            while (!answers.isEmpty() && answers.element().atMs() <= nowMs) {
+                pace.arrived(answers.remove().number());
+            }
+            idleMs += Math.max(0, nowMs - freeMs);
+            freeMs = Math.max(freeMs, (double) nowMs);
+            pace.heard(nowMs % 500 == 0 ? 500 * upBytesPerMs : 0);
+            for (int chunks = pace.isOpen() ? questions() : 0; chunks >= 0; chunks--) {
+                int bytes = chunks > 0 ? pace.chunkBytes() : 0;
+                pace.answered(pace.chunkBytes());
+                pace.sent(bytes);
+                freeMs += 8.0 * bytes / kbitPerSecond;
+                if (pace.isProbeDue()) {
+                    answers.add(new Answer(pace.probe(), freeMs + roundTripMs));
+                }
+            }
+            waitMsMax = Math.max(waitMsMax, freeMs - nowMs);
+        }
+    }
+
+    private int questions() {
+        return (int) IntStream.range(0, 8).filter(pace::mayAsk).count();
+    }
+
+    @Test
+    void shouldGoOnWhileTheAnswersToProbesWaitBehindWhatTheClientSends() {
+        upBytesPerMs = 125;
+
+        send(60_000, 10_000, 8_000);
+
+        assertTrue(idleMs < 10_000, idleMs + " ms idle");
+    }
+
+    @Test
+    void shouldKeepLittleWaitingWhileTheClientSendsALittle() {
+        upBytesPerMs = 1;
+        send(60_000, 50, 400);
+
+        send(60_000, 50, 400);
+
+        assertTrue(waitMsMax < 6_000, waitMsMax + " ms of waiting");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50, 400", "400, 150", "1600, 150", "20000, 650", "100000, 150", "1000000, 1"})
+    void shouldKeepALinkBusyAndLittleWaitingForIt(int kbitPerSecond, int roundTripMs) {
+        send(60_000, kbitPerSecond, roundTripMs);
+
+        send(60_000, kbitPerSecond, roundTripMs);
+
+        assertTrue(idleMs < 3_000, idleMs + " ms idle");
+        assertTrue(waitMsMax < 6_000, waitMsMax + " ms of waiting");
+        assertTrue(8.0 * pace.frameBytes() / kbitPerSecond < 1_500, pace.frameBytes() + " bytes in a frame");
+    }
+
+    @Test
+    void shouldHaveTheGreatestFramesAndChunksAfterAFewRoundTripsWhenTheLinkIsFast() {
+        send(700, 100_000, 150);
+        assertEquals(MAX, pace.frameBytes());
+        assertEquals(MAX, pace.chunkBytes());
+    }
+
+    @Test
+    void shouldFollowALinkThatGetsSlow() {
+        send(10_000, 2_000, 150);
+        send(60_000, 200, 150);
+
+        send(60_000, 200, 150);
+
+        assertTrue(waitMsMax < 6_000, waitMsMax + " ms of waiting");
+    }
+
+    @Test
+    void shouldNotTakeALinkForFastOverWhichLittleGoes() {
+        int before = pace.frameBytes();
+        for (; nowMs < 10_000_000; nowMs += 1_000) {
+            pace.sent(500);
+            if (pace.isProbeDue()) {
+                pace.arrived(pace.probe());
+            }
+        }
+        assertEquals(before, pace.frameBytes());
+    }
+
+    @Test
+    void shouldKeepFewProbesWhenNoneIsAnsweredAndGoOnWhenTheyAre() {
+        long last = 0;
+        int probes = 0;
+        for (int i = 0; i < 1_000; i++) {
+            pace.sent(MAX);
+            if (pace.isProbeDue()) {
+                last = pace.probe();
+                probes++;
+            }
+        }
+        assertEquals(16, probes);
+
+        pace.arrived(last);
+
+        assertFalse(pace.isOpen());
+        assertTrue(pace.isProbeDue());
+        pace.arrived(pace.probe());
+        assertTrue(pace.isOpen());
+    }
+}
