@@ -250,7 +250,12 @@ export interface Client {
    * `name` of its own, for `release`.
    */
   getMap<T>(name: string, options?: MapOptions<T>): LiveMap<T>;
+  /**
+   * A set remembers what was removed from it for a month, some 260,000 members at most; then it takes no more (`VALUE_TOO_LARGE`).
+   * Where they come and go by the second, have a key for each in a map.
+   */
   getORMap<T>(name: string): LiveOrMap<T>;
+  /** A counter cannot be deleted. */
   getCounters(name: string): LiveCounters;
   /**
    * Lets go of a map, as when a document is closed, unless somebody is subscribed when the running task ends: once nothing of it is
