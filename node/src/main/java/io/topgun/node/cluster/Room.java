@@ -54,6 +54,25 @@ public final class Room {
     /** @param isPlaced whether a node is given a partition, though it may not have told that yet */
     public Room(ClusterView view, BiPredicate<NodeInfo, Integer> isPlaced) {
         this.view = view;
+        long mostBytes = view.nodes().stream()
+                .mapToLong(node -> node.memory().replicaBytes())
+                .max()
+                .orElse(0);
+        if (view.nodes().stream().anyMatch(node -> reckoned(unspared(node), mostBytes) < Partitions.COUNT)) {
+            count(isPlaced);
+        }
+    }
+
+    /** Whether each node has memory for all partitions, as in most clusters: then nothing is counted. */
+    public boolean isAmple() {
+        return spaces.isEmpty();
+    }
+
+    private static long unspared(NodeInfo node) {
+        return node.memory().usableBytes() - node.memory().usableBytes() / SPARE;
+    }
+
+    private void count(BiPredicate<NodeInfo, Integer> isPlaced) {
         int[] live = view.nodes().stream().mapToInt(Room::live).toArray();
         long replicaBytes = replicaBytes(view.nodes(), live);
         for (NodeInfo node : view.nodes()) {
@@ -66,7 +85,7 @@ public final class Room {
             }
             long usableBytes = node.memory().usableBytes();
             int shown = Math.max(node.memory().held(), shown(node, view.nodes(), live));
-            int capacity = Math.max(shown, reckoned(usableBytes - usableBytes / SPARE, replicaBytes));
+            int capacity = Math.max(shown, reckoned(unspared(node), replicaBytes));
             spaces.put(node.id(), new Space(capacity, Math.max(shown, reckoned(usableBytes, replicaBytes)), taken));
         }
     }
@@ -121,12 +140,12 @@ public final class Room {
 
     /** For how many replicas a node of the view has memory; {@link Partitions#COUNT} at most. */
     public int capacity(NodeInfo node) {
-        return space(node).capacity();
+        return isAmple() ? Partitions.COUNT : space(node).capacity();
     }
 
     /** Whether a node of the view has a partition, or memory for it. */
     public boolean isFor(NodeInfo node, int partition) {
-        return space(node).isFor(partition, capacity(node));
+        return isAmple() || space(node).isFor(partition, capacity(node));
     }
 
     /** Counts up to so many more replicas of a partition on some nodes: where it is counted already, then where most is left. */
@@ -140,18 +159,24 @@ public final class Room {
     }
 
     private void take(int partition, int count, List<NodeInfo> nodes, ToIntFunction<Space> limit) {
+        if (isAmple() || count <= 0) {
+            return;
+        }
         nodes.stream()
                 .map(this::space)
                 .filter(space -> space.isFor(partition, limit.applyAsInt(space)))
                 .sorted(Comparator.comparing((Space space) -> !space.taken().get(partition))
                         .thenComparingInt(space -> -space.left()))
-                .limit(Math.max(0, count))
+                .limit(count)
                 .toList()
                 .forEach(space -> space.taken().set(partition));
     }
 
     /** The partitions that would have more replicas, up to so many, if the nodes that stay had more memory; ascending. */
     public List<Integer> lackedBy(int replicas) {
+        if (isAmple()) {
+            return List.of();
+        }
         List<NodeInfo> staying =
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         return IntStream.range(0, Partitions.COUNT)

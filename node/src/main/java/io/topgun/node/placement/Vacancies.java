@@ -168,10 +168,13 @@ public final class Vacancies {
         BitSet begun = (BitSet) beginning.clone();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             Predicate<NodeInfo> isOpen = openTo.apply(partition);
-            if (staying.stream().noneMatch(isOpen) && !staying.isEmpty()) {
+            int hosts = (int) staying.stream().filter(isOpen).count();
+            if (hosts == 0 && !staying.isEmpty()) {
                 continue; // as when its coordinator has not answered in time: that does not mean that none is wanted
             }
-            int count = missing(partition, room, staying, isOpen, slots);
+            int count = room.isAmple()
+                    ? missing(partition, hosts, staying, isOpen, slots)
+                    : fitting(partition, room, staying, isOpen, slots);
             long taken = taken(partition, view, slots);
             if (count <= 0) {
                 numbers[partition] = taken;
@@ -230,16 +233,16 @@ public final class Vacancies {
         return taken;
     }
 
-    /** How many slots a partition is to get, which are counted in the room. */
-    private int missing(int partition, Room room, List<NodeInfo> staying, Predicate<NodeInfo> isOpen, Slots slots) {
-        List<NodeInfo> open = staying.stream().filter(isOpen).toList();
-        int hosts =
-                (int) open.stream().filter(node -> room.isFor(node, partition)).count();
-        int count = missing(partition, open.isEmpty() ? 0 : Math.max(1, hosts), staying, isOpen, slots);
+    /** How many slots a partition is to get as far as there is room, in which they are counted. */
+    private int fitting(int partition, Room room, List<NodeInfo> staying, Predicate<NodeInfo> isOpen, Slots slots) {
+        List<NodeInfo> hosts = staying.stream()
+                .filter(node -> isOpen.test(node) && room.isFor(node, partition))
+                .toList();
+        int count = missing(partition, Math.max(hosts.size(), Math.min(1, staying.size())), staying, isOpen, slots);
         room.take(
                 partition,
                 count,
-                open.stream().filter(node -> !runs(node, partition, slots)).toList());
+                hosts.stream().filter(node -> !runs(node, partition, slots)).toList());
         return count;
     }
 
@@ -250,6 +253,9 @@ public final class Vacancies {
     private Room room(ClusterView view, List<NodeInfo> staying, Slots slots) {
         Room room = new Room(
                 view, (node, partition) -> slots.of(node, partition) >= 0 || isLastResort(node, partition, view));
+        if (room.isAmple()) {
+            return room;
+        }
         List<List<NodeInfo>> free = IntStream.range(0, Partitions.COUNT)
                 .mapToObj(partition -> staying.stream()
                         .filter(node -> !runs(node, partition, slots))
