@@ -173,17 +173,16 @@ describe('5: digests of client and server differ', () => {
   it('a client that comes back is sent nothing if nothing has changed', async () => {
     const name = freshMap();
     const storage = new MemoryStore();
-    const before = connect({ storage });
-    const map = before.getORMap<number>(name);
+    // Not the writer: an acknowledgement may overtake the change itself, whose position alone is not stored.
+    const writer = connect();
+    const map = writer.getORMap<number>(name);
     for (let i = 0; i < 200; i++) map.add(`k${i % 20}`, i);
     for (let i = 0; i < 50; i++) map.remove(`k${i % 20}`, i);
-    await until('all is acknowledged', () => before.outbox.size === 0);
-    await map.synced;
+    await until('all is acknowledged', () => writer.outbox.size === 0);
+    await writer.close();
+    const before = connect({ storage });
+    await before.getORMap<number>(name).synced;
     await before.close();
-    // An acknowledgement may overtake the change itself, which this one is then sent.
-    const between = connect({ storage });
-    await between.getORMap<number>(name).synced;
-    await between.close();
     const { Socket, received } = counting();
     const after = connect({ storage, WebSocket: Socket }).getORMap<number>(name);
     await after.synced;
