@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.Awaited;
+import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.ReplicaState;
 import java.util.List;
@@ -161,6 +162,17 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(3), missing());
         live(4, 3);
         assertEquals(Set.of(), missing());
+    }
+
+    @Test
+    void shouldReadEveryOlderCopyThoughThereIsNoMemoryWhenAllAreGivenUpWhoHadIt() {
+        restarted(4, 5);
+        node(1, 2, false, ReplicaState.HANDED_OVER, -1);
+        node(2, 2, false, ReplicaState.HANDED_OVER, -1);
+        empty(3);
+        nodes.replaceAll((number, node) -> node.with(new Memory(1L << 30, 1L << 30, 0)));
+        nowMs = RECOVERY_MS;
+        assertEquals(Set.of(0, 1), missing());
     }
 
     @Test

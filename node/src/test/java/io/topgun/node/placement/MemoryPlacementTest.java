@@ -251,23 +251,6 @@ class MemoryPlacementTest {
     }
 
     @Test
-    void shouldReadEveryOlderCopyWhateverThatTakesWhenAllAreGoneWhoHadAPartition() {
-        start(100, 1, 2, 3, 4, 5, 6, 7, 8, 9);
-        List<Machine> without = up.values().stream()
-                .filter(machine -> !machine.slots.containsKey(0))
-                .toList();
-        without.subList(0, 2).forEach(machine -> machine.disk.put(0, ReplicaState.HANDED_OVER));
-        replicaBytes = REPLICA_BYTES * 2;
-        up.values().retainAll(without);
-        settle();
-
-        nowMs += SeenNodes.RECOVERY_MS;
-        settle();
-
-        assertTrue(without.subList(0, 2).stream().allMatch(machine -> machine.slots.containsKey(0)));
-    }
-
-    @Test
     void shouldMakeTheRestWhenNodesAreAddedButNotOverfillTheFirstOfThem() {
         start(180, 1, 2, 3, 4, 5);
         lose(4, 5);
