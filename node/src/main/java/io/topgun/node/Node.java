@@ -165,7 +165,8 @@ final class Node {
         guardHeap(settings);
         Ending.watch(membership, vitals);
         system.scheduler().scheduleAtFixedRate(HOLD_UP_MAX, HOLD_UP_MAX, inHand::goOn, system.executionContext());
-        Peers peers = RemotePeers.open(system, membership.self(), replicas);
+        RemotePeers peers = RemotePeers.open(system, membership.self(), replicas);
+        NodeMetrics.bindLinks(registry, peers);
         ActorRef<Hub.Command> hub = hub(peers);
         SyncRoute sync = new SyncRoute(
                 system,

@@ -15,6 +15,7 @@ import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Room;
 import io.topgun.node.locks.Locks;
 import io.topgun.node.partition.LocalReplicas;
+import io.topgun.node.partition.RemotePeers;
 import io.topgun.node.partition.ReplicationMetrics;
 import io.topgun.node.settings.SettingsException;
 import io.topgun.node.settings.TlsFiles;
@@ -67,6 +68,15 @@ final class NodeMetrics {
     static void bindLocks(MeterRegistry registry, Locks locks) {
         new NodeMetrics(registry)
                 .gauge("topgun.lock.voters", "Nodes that decide about locks and are there", locks, Locks::votersThere);
+    }
+
+    static void bindLinks(MeterRegistry registry, RemotePeers peers) {
+        new NodeMetrics(registry)
+                .gauge(
+                        "topgun.link.delay.seconds",
+                        "How long a message and its answer wait for the slowest link to another node",
+                        peers,
+                        p -> p.greatestDelayMs() / 1e3);
     }
 
     /** Nodes that are connected go on with what has expired; none gets in any more. */

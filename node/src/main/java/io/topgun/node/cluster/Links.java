@@ -1,14 +1,21 @@
 package io.topgun.node.cluster;
 
 import io.topgun.node.vitals.Vitals;
-import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.serialization.Serialization;
@@ -24,16 +31,14 @@ import org.apache.pekko.serialization.Serializers;
 public final class Links {
     /** Where parcels arrive on every node, below the root of system actors. */
     private static final String GATE = "replicas";
-    /** Named in {@code reference.conf}, too: remoting gives it a stream of its own. */
+    /** Named in {@code reference.conf}, too, with its echo: remoting gives them a stream of their own. */
     static final String LARGE_GATE = "replicas-large";
-
-    /** Far less than the minutes after which a firewall or a translator of addresses forgets an idle connection. */
-    private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
     private final Serialization serialization;
     private final ConcurrentMap<String, Link> byAddress = new ConcurrentHashMap<>();
+    private final Delays delays = new Delays();
 
     private Links(ActorSystem<?> system) {
         this.system = system;
@@ -43,21 +48,60 @@ public final class Links {
 
     /** Opens this node's gate: what comes for the node itself is handed to {@code inbound}, one at a time or two. */
     public static Links open(ActorSystem<?> system, Consumer<ClusterMessage> inbound) {
-        Vitals.of(system).start(Gate.create(inbound), GATE);
-        Vitals.of(system).start(Gate.create(inbound), LARGE_GATE);
+        Vitals vitals = Vitals.of(system);
         Links links = new Links(system);
-        Vitals.of(system).repeat(links::keepAlive, "keep-alive", KEEP_ALIVE, system.executionContext());
+        Map<String, ActorRef<ActorIdentity>> echoes = new HashMap<>();
+        for (String gate : List.of(GATE, LARGE_GATE)) {
+            vitals.start(Gate.create(inbound), gate);
+            echoes.put(gate, vitals.start(links.echo(gate), gate + "-echo"));
+        }
+        vitals.repeat(() -> links.probe(echoes), "probes", Delays.PROBE_EVERY, system.executionContext());
         return links;
     }
 
     /**
-     * The lane of large messages may be idle for hours, and remoting has no keep-alive. Once it was forgotten on the way, replicas would
-     * not be copied until TCP gives up, a quarter of an hour later, while heartbeats say that all is well.
+     * Probes are questions that any actor answers. They also keep the lane of large messages alive, which may be idle for hours: once it
+     * was forgotten on the way, replicas would not be copied until TCP gives up, while heartbeats say that all is well.
      */
-    private void keepAlive() {
-        for (Member member : Cluster.get(system).state().getMembers()) {
-            gate(member.address().toString(), LARGE_GATE).accept(new Parcel(0, 0, true, new byte[0]));
+    private void probe(Map<String, ActorRef<ActorIdentity>> echoes) {
+        Cluster cluster = Cluster.get(system);
+        Map<Delays.Lane, ActorRef<ActorIdentity>> lanes = new HashMap<>();
+        for (Member member : cluster.state().getMembers()) {
+            if (!member.address().equals(cluster.selfMember().address())) {
+                echoes.forEach((gate, echo) ->
+                        lanes.put(new Delays.Lane(member.address().toString(), gate), echo));
+            }
         }
+        long nowMs = nowMs();
+        delays.probing(lanes.keySet(), nowMs);
+        lanes.forEach((lane, echo) -> Adapter.toClassic(resolver.resolveActorRef(lane.path()))
+                .tell(new Identify(nowMs), Adapter.toClassic(echo)));
+    }
+
+    private Behavior<ActorIdentity> echo(String gate) {
+        return Behaviors.receiveMessage(answer -> {
+            answer.getActorRef()
+                    .map(there -> new Delays.Lane(there.path().address().toString(), gate))
+                    .ifPresent(lane -> delays.answered(lane, (Long) answer.correlationId()));
+            return Behaviors.same();
+        });
+    }
+
+    /** How long a question to a node and its answer wait for the link at present, in ms; without end where nothing gets through. */
+    public long delayMs(NodeId to) {
+        long nowMs = nowMs();
+        return Math.max(
+                delays.ms(new Delays.Lane(to.address(), GATE), nowMs),
+                delays.ms(new Delays.Lane(to.address(), LARGE_GATE), nowMs));
+    }
+
+    /** The greatest {@link #delayMs} of all members. */
+    public long greatestDelayMs() {
+        return delays.greatestMs(nowMs());
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Sends a message to a node. */
@@ -93,7 +137,7 @@ public final class Links {
      * also when that was removed an hour after the node left: nothing would reach the next node at that address.
      */
     private Consumer<Parcel> gate(String address, String name) {
-        String path = address + "/system/" + name;
+        String path = new Delays.Lane(address, name).path();
         return parcel -> resolver.resolveActorRef(path).tell(parcel);
     }
 }

@@ -43,19 +43,20 @@ final class Comparison {
         return repair.next(state);
     }
 
-    /** Whether the question under way has had no answer for this time. */
-    boolean isLate(long nowMs, long afterMs) {
-        return nowMs - askedMs >= afterMs;
+    /** Whether the answer to the question under way is not to be waited for any longer. */
+    boolean isLate(long nowMs, Patience patience, List<Sibling> siblings) {
+        return patience.isLost(with.id(), nowMs - askedMs)
+                || patience.isBetterElsewhere(with.id(), nowMs - askedMs, siblings);
     }
 
     /** Whether it keeps a sibling that hands over waiting for an answer that may never come. */
     boolean isStalled(long nowMs) {
-        return isLate(nowMs, STALLED_MS);
+        return nowMs - askedMs >= STALLED_MS;
     }
 
-    /** Whether it may be asked once more. */
-    boolean mayTryAgain() {
-        return ++tries < TRIES_MAX;
+    /** Whether one that is late is to be asked once more. */
+    boolean mayTryAgain(long nowMs, Patience patience) {
+        return patience.isLost(with.id(), nowMs - askedMs) && ++tries < TRIES_MAX;
     }
 
     /** Whether this tag is that of the question under way. */

@@ -22,15 +22,12 @@ final class Following {
     /** Questions without an answer after which a replica that catches up turns to another sibling. */
     private static final int TRIES_MAX = 3;
 
-    /** How many times as long as for other answers it waits for a piece of a whole log, at most. */
-    private static final int PATIENCE_MAX = 12;
-
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     /** Whether it had something before what it reads next. */
     private boolean hadState;
 
-    private final long againMs;
+    private final Patience patience;
     private final long recoveryMs;
     private final Map<NodeId, Source> sources = new LinkedHashMap<>();
     private List<Sibling> siblings = List.of();
@@ -70,10 +67,6 @@ final class Following {
         private boolean isWhole;
         private LogPosition asked = LogPosition.START;
         private long askedMs;
-        /** When it was asked that for the first time. */
-        private long firstAskedMs;
-        /** How long the last piece of its whole log has taken, if more are to come. */
-        private long pieceMs;
         /** Whether its last answer came out of its tail. */
         private boolean isKeptUpWith;
         /** Questions in a row without an answer. */
@@ -92,19 +85,18 @@ final class Following {
      *
      * @param isNew whether it began with nothing, and has not caught up with anybody since
      * @param hadState whether it has something all the same
-     * @param againMs after which time a question without an answer is asked again
      * @param recoveryMs how long a new one waits for the live sibling that went before it had all
      */
-    Following(boolean isNew, boolean hadState, long againMs, long recoveryMs) {
+    Following(boolean isNew, boolean hadState, Patience patience, long recoveryMs) {
         this.own = isNew ? ReplicaState.NEW : ReplicaState.RETURNING;
         this.hadState = hadState;
-        this.againMs = againMs;
+        this.patience = patience;
         this.recoveryMs = recoveryMs;
     }
 
     /** Of the same replica once it has recovered anew, as its journal had failed: who was live may have gone meanwhile. */
     Following again(boolean isNew, boolean hadState) {
-        Following next = new Following(isNew, hadState, againMs, recoveryMs);
+        Following next = new Following(isNew, hadState, patience, recoveryMs);
         next.siblings = siblings;
         next.liveSeenMs = liveSeenMs;
         return next;
@@ -188,8 +180,6 @@ final class Following {
             source.isWhole = it.isWhole;
             source.failures = it.failures;
             source.asked = it.asked;
-            source.firstAskedMs = it.firstAskedMs;
-            source.pieceMs = it.pieceMs;
             source.isKeptUpWith = it.isKeptUpWith;
             // In another state it may be another replica, which knows nothing of the question.
             source.askedMs = it.sibling.equals(sibling) ? it.askedMs : NEVER;
@@ -220,7 +210,6 @@ final class Following {
         Source source = source(shipment.who());
         source.tries = 0;
         source.isKeptUpWith = !source.isWhole;
-        source.pieceMs = source.isWhole && shipment.more() ? nowMs - source.firstAskedMs : 0;
         if (source.isWhole && !shipment.more()) {
             source.isWhole = false;
             if (own != ReplicaState.LIVE && !source.sibling.isLive()) {
@@ -276,7 +265,6 @@ final class Following {
     private void giveUp(Source source, Phase phase) {
         source.phase = phase;
         source.tries = 0;
-        source.pieceMs = 0;
         source.failures++;
         sources.remove(source.sibling.id());
         sources.put(source.sibling.id(), source);
@@ -286,21 +274,24 @@ final class Following {
     List<Ask> tick(PartitionState state, long nowMs) {
         List<Ask> asks = new ArrayList<>();
         for (Source source : List.copyOf(sources.values())) {
-            if (source.phase == Phase.FOLLOWED && nowMs - source.askedMs >= patienceMs(source)) {
-                if (own != ReplicaState.LIVE && ++source.tries == TRIES_MAX) {
-                    giveUp(source, Phase.WAITING);
-                } else {
-                    asks.add(again(source, state, nowMs));
-                }
+            if (source.phase == Phase.FOLLOWED) {
+                askAgain(source, state, nowMs).ifPresent(asks::add);
             }
         }
         asks.addAll(plan(state, nowMs));
         return asks;
     }
 
-    /** All replicas of a node that copies share its link, and each question that comes again is answered again. */
-    private long patienceMs(Source source) {
-        return Math.clamp(2 * source.pieceMs, againMs, PATIENCE_MAX * againMs);
+    private Optional<Ask> askAgain(Source source, PartitionState state, long nowMs) {
+        NodeId id = source.sibling.id();
+        long waitedMs = nowMs - source.askedMs;
+        boolean isLost = patience.isLost(id, waitedMs);
+        if (own != ReplicaState.LIVE
+                && (isLost ? ++source.tries == TRIES_MAX : patience.isBetterElsewhere(id, waitedMs, siblings))) {
+            giveUp(source, Phase.WAITING);
+            return Optional.empty();
+        }
+        return isLost ? Optional.of(follow(source, state, nowMs)) : Optional.empty();
     }
 
     private Source source(NodeId id) {
@@ -386,11 +377,6 @@ final class Following {
     }
 
     private Ask follow(Source source, PartitionState state, long nowMs) {
-        source.firstAskedMs = nowMs;
-        return again(source, state, nowMs);
-    }
-
-    private Ask again(Source source, PartitionState state, long nowMs) {
         source.asked = state.logs().of(source.sibling.storeId()).orElse(LogPosition.START);
         source.askedMs = nowMs;
         return new Ask.Follow(source.sibling.id(), source.asked, source.isWhole);

@@ -13,6 +13,11 @@ public interface Peers {
     /** Sends a command to the replica of a partition on a node, on any thread; it does not block. */
     void tell(NodeId to, int partition, PartitionReplica.Command command);
 
+    /** How long a question to a node and its answer wait for the link at present, in ms: no sooner are they to be taken for lost. */
+    default long delayMs(NodeId to) {
+        return 0;
+    }
+
     /** Answers who asked, on this node or another, with a message of any size; it does not block. */
     default <M extends ClusterMessage> void reply(ActorRef<M> to, M message) {
         to.tell(message);

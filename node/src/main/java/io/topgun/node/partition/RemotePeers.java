@@ -35,6 +35,16 @@ public final class RemotePeers implements Peers {
     }
 
     @Override
+    public long delayMs(NodeId to) {
+        return links.delayMs(to);
+    }
+
+    /** The greatest {@link #delayMs} of all members. */
+    public long greatestDelayMs() {
+        return links.greatestDelayMs();
+    }
+
+    @Override
     public <M extends ClusterMessage> void reply(ActorRef<M> to, M message) {
         links.send(to, message);
     }

@@ -29,6 +29,7 @@ final class Replicator {
     private final Patrol patrol;
     private final LiveNotes notes;
     private final HandOver handOver;
+    private final Patience patience;
     private Following following;
     private long lag;
     /** The number of the last change at the last tick. */
@@ -63,11 +64,9 @@ final class Replicator {
         this.patrol = new Patrol(settings.compareEvery().toMillis());
         this.notes = new LiveNotes(self.storeId(), settings.retention());
         this.handOver = new HandOver(partition, ports);
-        this.following = new Following(
-                true,
-                false,
-                settings.askAgain().toMillis(),
-                settings.recoveryTimeout().toMillis());
+        this.patience = new Patience(settings.askAgain().toMillis(), ports.peers()::delayMs);
+        this.following =
+                new Following(true, false, patience, settings.recoveryTimeout().toMillis());
     }
 
     /** The replica has recovered; the listener is told what it is now, and whenever that changes. */
@@ -176,8 +175,8 @@ final class Replicator {
         }
         act(following.tick(state, nowMs), state);
         comparison
-                .filter(one -> one.isLate(nowMs, settings.askAgain().toMillis()))
-                .ifPresent(one -> onLate(one, one.mayTryAgain(), state));
+                .filter(one -> one.isLate(nowMs, patience, siblings))
+                .ifPresent(one -> onLate(one, one.mayTryAgain(nowMs, patience), state));
         if (comparison.isEmpty() && isLive()) {
             patrol.next(nowMs, state.seq() == tickSeq).ifPresent(sibling -> begin(sibling, state));
         }

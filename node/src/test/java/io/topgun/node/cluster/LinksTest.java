@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -164,23 +165,24 @@ class LinksTest {
         }
     }
 
-    /** A firewall forgets a connection that is idle for minutes, and tells nobody. */
+    /** Here it is a gate that takes its time. */
     @Test
-    void shouldSendSomethingOnTheLaneOfLargeMessagesWhileThereAreNone() {
+    void shouldTellHowFarTheLaneOfLargeMessagesIsBehindUntilItIsFree() {
         ActorSystem<Object> member = system("127.0.0.4", 0);
+        CompletableFuture<Void> free = new CompletableFuture<>();
         try {
-            Queue<Parcel> parcels = new ConcurrentLinkedQueue<>();
-            member.systemActorOf(
-                    Behaviors.<Parcel>receiveMessage(parcel -> {
-                        parcels.add(parcel);
-                        return Behaviors.same();
-                    }),
-                    Links.LARGE_GATE,
-                    Props.empty());
+            Links.open(member, message -> free.join());
             Join join = Join.create(Cluster.get(here).selfMember().address());
-            List.of(here, member).forEach(node -> Cluster.get(node).manager().tell(join));
-            await().atMost(PATIENCE).until(() -> !parcels.isEmpty());
+            List.of(here, there, member)
+                    .forEach(node -> Cluster.get(node).manager().tell(join));
+            NodeId slow = NodeId.of(Cluster.get(member).selfMember().uniqueAddress());
+            links.send(slow, new Note(1, "x".repeat(Link.PARCEL_BYTES_MAX)));
+            await().atMost(PATIENCE).until(() -> links.delayMs(slow) > 2_500 && links.delayMs(other()) == 0);
+            assertTrue(links.greatestDelayMs() > 2_500);
+            free.complete(null);
+            await().atMost(PATIENCE).until(() -> links.greatestDelayMs() == 0);
         } finally {
+            free.complete(null);
             member.terminate();
             member.getWhenTerminated().toCompletableFuture().join();
         }

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.partition.Following.Ask.Follow;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Whom a replica asks next, and what it is meanwhile. */
@@ -18,7 +21,9 @@ class FollowingTest {
     private static final NodeId B = new NodeId("b", 1);
 
     private final PartitionState state = Histories.state();
-    private Following following = new Following(true, false, AGAIN_MS, RECOVERY_MS);
+    private final Map<NodeId, Long> delaysMs = new HashMap<>();
+    private final Patience patience = new Patience(AGAIN_MS, node -> delaysMs.getOrDefault(node, 0L));
+    private Following following = new Following(true, false, patience, RECOVERY_MS);
 
     private static Sibling sibling(NodeId id, ReplicaState state) {
         return new Sibling(id, id.address().charAt(0), 1, state, true);
@@ -37,26 +42,31 @@ class FollowingTest {
         for (NodeId one : known) {
             state.logs().reached(position(one, 3));
         }
-        following = new Following(false, true, AGAIN_MS, RECOVERY_MS);
+        following = new Following(false, true, patience, RECOVERY_MS);
     }
 
     private static Replication.Shipment shipment(NodeId who, LogPosition from, boolean isGood) {
         return new Replication.Shipment(who, from, isGood, position(who, 9), false, List.of(), 0, ReplicaState.LIVE);
     }
 
-    /** Each question is answered with a piece of its own, behind those that wait for the link already. */
+    /** Each question is answered, behind the answers that wait for the link already. */
     @Test
-    void shouldNotAskAgainForPiecesOfALogThatComeAsSlowlyAsTheLastOne() {
-        siblings(sibling(A, ReplicaState.LIVE));
-        assertEquals(1, following.tick(state, AGAIN_MS).size());
-        long slowMs = 2 * AGAIN_MS - 1;
-        following.reached(
-                new Replication.Shipment(
-                        A, LogPosition.START, true, position(A, 1), true, List.of(), 0, ReplicaState.LIVE),
-                state,
-                slowMs);
-        assertEquals(List.of(), following.tick(state, 3 * slowMs - 1));
-        assertEquals(1, following.tick(state, 3 * slowMs).size());
+    void shouldNotAskAgainWhileTheAnswerMayWaitForTheLink() {
+        siblings();
+        siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.LIVE));
+        delaysMs.put(A, 600_000L);
+        assertEquals(List.of(new Follow(B, LogPosition.START, false)), following.tick(state, 600_000 + AGAIN_MS - 1));
+        assertEquals(List.of(new Follow(A, LogPosition.START, false)), following.tick(state, 600_000 + AGAIN_MS));
+    }
+
+    @Test
+    void shouldCopyFromAnotherSiblingWhenOnlyTheLinkToTheFirstIsAMinuteBehind() {
+        siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.LIVE));
+        delaysMs.putAll(Map.of(A, 600_000L, B, AGAIN_MS));
+        assertEquals(List.of(), following.tick(state, 60_000));
+        delaysMs.remove(B);
+        assertEquals(List.of(), following.tick(state, 59_999));
+        assertEquals(List.of(new Follow(B, LogPosition.START, true)), following.tick(state, 60_000));
     }
 
     @Test
@@ -89,7 +99,7 @@ class FollowingTest {
     @Test
     void shouldWaitForOthersThatReturnWhenItHasNeverCaughtUp() {
         returnWith(A);
-        following = new Following(true, true, AGAIN_MS, RECOVERY_MS);
+        following = new Following(true, true, patience, RECOVERY_MS);
         siblings(sibling(A, ReplicaState.RETURNING), sibling(B, ReplicaState.STORED));
         assertEquals(ReplicaState.NEW, following.own());
         siblings(sibling(B, ReplicaState.NEW));
@@ -129,8 +139,7 @@ class FollowingTest {
         siblings(sibling(A, ReplicaState.RETURNING));
         following.reached(shipment(A, LogPosition.START, true), state, 0);
         assertEquals(ReplicaState.NEW, following.own());
-        assertEquals(
-                List.of(new Following.Ask.Follow(A, position(A, 9), true)), siblings(sibling(A, ReplicaState.LIVE)));
+        assertEquals(List.of(new Follow(A, position(A, 9), true)), siblings(sibling(A, ReplicaState.LIVE)));
         following.reached(shipment(A, position(A, 9), true), state, 0);
         assertEquals(ReplicaState.LIVE, following.own());
     }
@@ -185,22 +194,18 @@ class FollowingTest {
     @Test
     void shouldReadAllOfOneLiveSiblingAndThenOnlyWhatClientsWroteAtEach() {
         List<Following.Ask> first = siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.LIVE));
-        assertEquals(List.of(new Following.Ask.Follow(A, LogPosition.START, true)), first);
+        assertEquals(List.of(new Follow(A, LogPosition.START, true)), first);
         assertEquals(ReplicaState.NEW, following.own());
         List<Following.Ask> then = following.reached(shipment(A, LogPosition.START, true), state, 1);
         assertEquals(ReplicaState.LIVE, following.own());
-        assertEquals(
-                List.of(
-                        new Following.Ask.Follow(A, position(A, 9), false),
-                        new Following.Ask.Follow(B, LogPosition.START, false)),
-                then);
+        assertEquals(List.of(new Follow(A, position(A, 9), false), new Follow(B, LogPosition.START, false)), then);
     }
 
     @Test
     void shouldReadFromTheOneWhoseLogItKnowsWhenItReturns() {
         returnWith(B);
         assertEquals(
-                List.of(new Following.Ask.Follow(B, position(B, 3), true)),
+                List.of(new Follow(B, position(B, 3), true)),
                 siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.LIVE)));
     }
 
@@ -209,7 +214,7 @@ class FollowingTest {
     void shouldReadFromTheOneWhoseLogItHeardLastWhenItReturns() {
         returnWith(A, B, A, B);
         assertEquals(
-                List.of(new Following.Ask.Follow(B, position(B, 3), true)),
+                List.of(new Follow(B, position(B, 3), true)),
                 siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.LIVE)));
     }
 
@@ -219,9 +224,7 @@ class FollowingTest {
         Sibling live = sibling(A, ReplicaState.LIVE);
         siblings(live);
         assertEquals(List.of(new Following.Ask.Compare(live)), following.refused(A, state, 1));
-        assertEquals(
-                List.of(new Following.Ask.Follow(A, position(A, 8), true)),
-                following.compared(A, position(A, 8), state, 2));
+        assertEquals(List.of(new Follow(A, position(A, 8), true)), following.compared(A, position(A, 8), state, 2));
         assertEquals(ReplicaState.RETURNING, following.own());
         following.reached(shipment(A, position(A, 8), true), state, 3);
         assertEquals(ReplicaState.LIVE, following.own());
@@ -237,7 +240,7 @@ class FollowingTest {
         assertEquals(List.of(), following.refused(B, state, 1));
         assertEquals(List.of(new Following.Ask.Compare(b)), following.notCompared(A, state, 2));
         assertEquals(
-                List.of(new Following.Ask.Follow(B, position(B, 8), true), new Following.Ask.Compare(a)),
+                List.of(new Follow(B, position(B, 8), true), new Following.Ask.Compare(a)),
                 following.compared(B, position(B, 8), state, 3));
     }
 
@@ -245,7 +248,7 @@ class FollowingTest {
     void shouldTurnToAnotherOneWhenTheOneItReadsFromDoesNotAnswer() {
         returnWith(A);
         siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.LIVE));
-        List<Following.Ask> again = List.of(new Following.Ask.Follow(A, position(A, 3), true));
+        List<Following.Ask> again = List.of(new Follow(A, position(A, 3), true));
         assertEquals(again, following.tick(state, AGAIN_MS));
         assertEquals(again, following.tick(state, 2 * AGAIN_MS));
         assertEquals(
@@ -255,9 +258,7 @@ class FollowingTest {
     @Test
     void shouldAskAtOnceAgainWhenASiblingIsInAnotherState() {
         siblings(sibling(A, ReplicaState.NEW));
-        assertEquals(
-                List.of(new Following.Ask.Follow(A, LogPosition.START, false)),
-                siblings(sibling(A, ReplicaState.LIVE)));
+        assertEquals(List.of(new Follow(A, LogPosition.START, false)), siblings(sibling(A, ReplicaState.LIVE)));
         assertEquals(List.of(), siblings(sibling(A, ReplicaState.LIVE)));
     }
 }
