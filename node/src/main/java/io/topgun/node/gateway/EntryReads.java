@@ -33,7 +33,8 @@ import org.apache.pekko.Done;
  * Reads of single entries that miss nothing which was acknowledged as {@code REPLICATED} before, as who holds a lock needs them.
  *
  * <p>Such a write is in the journals of two replicas, one of which may be gone since. So all that may have it have to answer, and a node that
- * has not heard of all others yet, or knows of a disk whose replica does not run yet, or of no live one, cannot tell.
+ * has not heard of all others yet, or knows of a disk whose replica does not run yet, or of no live one, cannot tell. A node that takes no
+ * writes, as its disk may hang, is the one that is gone where nobody else is.
  */
 public final class EntryReads {
     private static final int DEPTH = 3;
@@ -74,11 +75,12 @@ public final class EntryReads {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         int bucket = Partitions.bucket(Partitions.bucketBits(Murmur3.hash(key)), DEPTH);
-        Heard heard = new Heard(running.size());
+        List<NodeInfo> asked = withoutOneInTrouble(running, partition);
+        Heard heard = new Heard(asked.size());
         Answers.Address address = answers.open(heard::on);
         long tag = address.firstTag();
         Set<Long> ofLive = new HashSet<>();
-        for (NodeInfo node : running) {
+        for (NodeInfo node : asked) {
             if (node.replicas().of(partition) == ReplicaState.LIVE) {
                 ofLive.add(tag);
             }
@@ -92,6 +94,15 @@ public final class EntryReads {
                     answers.close(address);
                     return heard.entry(key, ofLive, new Staleness(frontierMs.getAsLong()));
                 });
+    }
+
+    private static List<NodeInfo> withoutOneInTrouble(List<NodeInfo> running, int partition) {
+        List<NodeInfo> sound =
+                running.stream().filter(node -> node.fault().isEmpty()).toList();
+        boolean areEnough = sound.size() == running.size() - 1
+                && sound.size() >= 2
+                && sound.stream().allMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
+        return areEnough ? sound : running;
     }
 
     /** What replicas have answered. */

@@ -13,6 +13,7 @@ import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.GivenDirectory;
+import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
@@ -43,7 +44,15 @@ class EntryReadsTest {
     private static int answers;
 
     /** @param has nothing if it does not answer */
-    private record Node(ReplicaState state, boolean isReachable, Optional<Entry> has) {
+    private record Node(ReplicaState state, boolean isReachable, Optional<Entry> has, String fault) {
+        Node(ReplicaState state, boolean isReachable, Optional<Entry> has) {
+            this(state, isReachable, has, "");
+        }
+
+        static Node hanging() {
+            return new Node(ReplicaState.LIVE, true, Optional.empty(), "its disk does not answer");
+        }
+
         static Node live(Entry has) {
             return new Node(ReplicaState.LIVE, true, Optional.of(has));
         }
@@ -78,7 +87,17 @@ class EntryReadsTest {
         List<NodeInfo> infos = new ArrayList<>();
         for (int i = 0; i < nodes.length; i++) {
             Replicas replicas = Replicas.NONE.with(Partitions.of("k"), nodes[i].state());
-            infos.add(new NodeInfo(new NodeId("n" + i, i), i, 1, "", nodes[i].isReachable(), false, replicas));
+            infos.add(new NodeInfo(
+                    new NodeId("n" + i, i),
+                    i,
+                    1,
+                    "",
+                    nodes[i].isReachable(),
+                    false,
+                    false,
+                    Memory.UNKNOWN,
+                    nodes[i].fault(),
+                    replicas));
         }
         Peers peers = new Peers() {
             @Override
@@ -138,6 +157,14 @@ class EntryReadsTest {
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.silent(ReplicaState.LIVE)));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.silent(ReplicaState.RETURNING)));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.gone()));
+    }
+
+    @Test
+    void shouldDoWithoutANodeWhoseDiskHangsWhereNobodyElseIsMissing() throws Exception {
+        assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.hanging(), Node.live(LAST)));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging()));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.returning(OLD)));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.hanging(), Node.hanging()));
     }
 
     /** It may have been away for so long that the others have forgotten its removal. */
