@@ -10,12 +10,17 @@ final class Hanging {
 
     /** Who asks for a lock waits no longer for an answer, and a sibling for little more. */
     private static final long COMMIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-    /** A commit of more may take its time: that disk is busy, and so are those of the siblings. */
-    private static final long SMALL_COMMIT_BYTES = 1 << 20;
+    /** And so much more for each byte, 8 MB a second: that disk is busy, and so are those of the siblings. */
+    private static final long BYTE_NANOS_MAX = 125;
 
     private StoreStats before = new StoreStats(0, 0, 0, 0);
-    private boolean hangs;
+    private volatile boolean hangs;
     private int looks;
+
+    /** What the last look has found; on any thread. */
+    boolean hangs() {
+        return hangs;
+    }
 
     /**
      * Looks again; called at even intervals.
@@ -25,8 +30,8 @@ final class Hanging {
     boolean look(StoreStats now, int waitingWrites) {
         long commits = now.commits() - before.commits();
         // Also where there was none.
-        boolean wereSlow = now.nanos() - before.nanos() >= commits * COMMIT_NANOS_MAX
-                && now.bytes() - before.bytes() <= commits * SMALL_COMMIT_BYTES;
+        boolean wereSlow = now.nanos() - before.nanos()
+                >= commits * COMMIT_NANOS_MAX + (now.bytes() - before.bytes()) * BYTE_NANOS_MAX;
         boolean isStuck = waitingWrites > 0 && wereSlow;
         before = now;
         looks = isStuck == hangs ? 0 : looks + 1;

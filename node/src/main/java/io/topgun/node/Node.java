@@ -161,6 +161,7 @@ final class Node {
         NodeMetrics.bind(registry, replicas, clock, store, directory);
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
+        NodeMetrics.bindDisk(registry, disk);
         space.bindTo(registry);
         guardHeap(settings);
         Ending.watch(membership, vitals);

@@ -70,6 +70,15 @@ final class NodeMetrics {
                 .gauge("topgun.lock.voters", "Nodes that decide about locks and are there", locks, Locks::votersThere);
     }
 
+    static void bindDisk(MeterRegistry registry, Hanging disk) {
+        new NodeMetrics(registry)
+                .gauge(
+                        "topgun.store.hangs",
+                        "1 while the disk takes seconds for what waits",
+                        disk,
+                        d -> d.hangs() ? 1 : 0);
+    }
+
     static void bindLinks(MeterRegistry registry, RemotePeers peers) {
         new NodeMetrics(registry)
                 .gauge(

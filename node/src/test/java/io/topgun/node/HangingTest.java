@@ -47,6 +47,14 @@ class HangingTest {
         assertTrue(commit(1_500, 10_000));
     }
 
+    /** The longer a sync takes, the more gathers for the next. */
+    @Test
+    void shouldHangThoughItsCommitsAreLargeForThatReason() {
+        assertFalse(look(1));
+        assertFalse(commit(2_000, 4 << 20));
+        assertTrue(commit(2_000, 4 << 20));
+    }
+
     @Test
     void shouldNotHangWhereNobodyWritesOrItIsBusyOrTheProcessHasPaused() {
         for (int times = 0; times < 5; times++) {
