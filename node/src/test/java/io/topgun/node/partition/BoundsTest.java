@@ -18,6 +18,7 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -184,6 +185,9 @@ class BoundsTest {
         List<ErrorCode> refused = refused(many);
         assertEquals(Set.of(ErrorCode.OVERLOADED), Set.copyOf(refused));
         assertEquals(2_000 - (256 << 20) / 200_000, refused.size(), 2, "all behind 256 MiB");
+        Op[] withAnother = Arrays.copyOf(many, many.length + 1);
+        withAnother[many.length] = op(many.length, "small", update(2, "n", ONE));
+        assertEquals(refused, refused(withAnother), "but none of another entry");
     }
 
     private static CounterCell shares(int count, long plus) {
