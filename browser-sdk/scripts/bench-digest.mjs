@@ -6,6 +6,7 @@ import { WebSocket } from 'ws';
 import { blockOf, encodeBlock } from '../dist/block-codec.js';
 import { HybridClock } from '../dist/clock.js';
 import { FOREVER } from '../dist/life.js';
+import { PROTOCOL_VERSION } from '../dist/message.js';
 import { decodeFrame, encodeFrame } from '../dist/message-codec.js';
 import { newWriter, socketUrls } from '../dist/options.js';
 import { PARTITIONS, partitionOf } from '../dist/partition.js';
@@ -62,7 +63,7 @@ async function connect(onMessages) {
       onMessages(messages, data.byteLength, send);
     });
   });
-  const [minVersion, maxVersion, token] = [1, 1, values.token ?? null];
+  const [minVersion, maxVersion, token] = [PROTOCOL_VERSION, PROTOCOL_VERSION, values.token ?? null];
   const clockMs = Date.now();
   send([{ type: 'HELLO', minVersion, maxVersion, writer, token, clockMs, agent: 'bench' }]);
   await welcomed;
