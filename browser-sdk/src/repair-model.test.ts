@@ -185,7 +185,7 @@ const isDoneAtOnce: Law = async (plan, numRuns) => {
 /** So that 150 keys are many. */
 const SMALL: RepairPlan = {
   ...PLAN,
-  depthFor: (keys) => (keys < 8 ? 0 : keys < 40 ? 1 : 2),
+  depthFor: (keys) => (keys < 16 ? 0 : keys < 40 ? 1 : 2),
   isFew: (cells) => cells <= 6,
 };
 const NARROW: RepairPlan = { ...SMALL, digestWidth: 1, keyWidth: 1 };

@@ -9,7 +9,7 @@ import { TopGunClient } from './client.ts';
 import { FOREVER } from './life.ts';
 import { MemoryStore } from './memory-store.ts';
 import type { Fetch, Pick } from './message.ts';
-import { bucketOf, partitionOf } from './partition.ts';
+import { bucketOf, PARTITIONS, partitionOf } from './partition.ts';
 import { valueCell } from './value-cell.ts';
 
 /*
@@ -100,6 +100,26 @@ describe('a position that the server does not take', () => {
     expect(new Set(buckets?.buckets)).toEqual(
       new Set([changed, gone].map((key) => bucketOf(key, 1))),
     );
+  });
+
+  it('leads to the cells that differ, few as they are, where other partitions differ, too', async () => {
+    const changed = KEYS[1] as string;
+    server.cells.set(changed, cell(-1, 2_000));
+    const others = [1, 2, 3].map(
+      (n) => new GridSlice(MAP, (PARTITION + n) % PARTITIONS, [['elsewhere', cell(0, 1)]]),
+    );
+    const { script } = peer;
+    peer.script = (message, ...rest) => {
+      if (message.type === 'SUBSCRIBE') {
+        return [STORE, ...[...others, server].map((it) => it.digest(message.subId, 0))];
+      }
+      return 'partition' in message && message.partition !== PARTITION
+        ? []
+        : script(message, ...rest);
+    };
+    const map = connect().getMap(MAP);
+    await until('it has come', () => map.get(changed) === -1);
+    expect(questions).toMatchObject([{ width: 3 }, { width: 2 }, { type: 'PICK' }]);
   });
 
   it('leads to the cells that differ, where they are many and apart', async () => {

@@ -41,8 +41,9 @@ export class Repair {
   #isThorough = false;
   #phase: Phase = 'root';
   #depth = 0;
+  #repairs = 1;
   /** Buckets that were asked for and have not come. */
-  readonly #awaited: Set<number> = new Set();
+  #awaited: Set<number> = new Set();
   /** What was picked and has not come, by buckets. */
   readonly #wanted: Map<number, Set<string>> = new Map();
   /** Keys whose cells the server does not have so. They stay until what it has instead is here. */
@@ -81,7 +82,9 @@ export class Repair {
     this.#isOvertaken = true;
   }
 
-  onDigest(digest: Digest, position: Position): Question {
+  /** `repairs` is how many of the map are under way, with this one. */
+  onDigest(digest: Digest, position: Position, repairs: number): Question {
+    this.#repairs = repairs;
     if (this.#slice.position?.storeId !== position.storeId) {
       // What has left a selection may never have been so in this store.
       if (this.#slice.position) this.#replica.part?.prune(this.#partition, Infinity);
@@ -167,12 +170,15 @@ export class Repair {
   }
 
   #compare(digest: Digest): Question {
-    const { cells } = this.#slice;
-    const differing = differingBuckets(cells.digests(this.#depth), digest.digests);
-    if (differing.length === 0) return this.#end(this.#isThorough);
-    this.#await(differing);
-    const expected = (cells.size * differing.length) / 16 ** this.#depth;
-    return this.#isThorough || this.#plan.isFew(expected) ? this.#askBuckets() : this.#askKeys();
+    const differing = differingBuckets(this.#slice.cells.digests(this.#depth), digest.digests);
+    return differing.length === 0 ? this.#end(this.#isThorough) : this.#askAbout(differing);
+  }
+
+  #askAbout(buckets: readonly number[]): Question {
+    this.#awaited = new Set(buckets);
+    const expected = (this.#slice.cells.size * buckets.length) / 16 ** this.#depth;
+    const isWhole = this.#isThorough || this.#plan.isFew(expected, this.#repairs);
+    return isWhole ? this.#askBuckets() : this.#askKeys();
   }
 
   /** The rest of what is wanted; when all is here, what the server does not have goes. */
@@ -212,10 +218,7 @@ export class Repair {
 
   #askDigests(): Question {
     this.#depth = this.#plan.depthFor(this.#slice.cells.size);
-    if (this.#depth === 0) {
-      this.#await([0]);
-      return this.#askBuckets();
-    }
+    if (this.#depth === 0) return this.#askAbout([0]);
     this.#phase = 'digests';
     return this.#fetch([], this.#isThorough ? undefined : this.#plan.digestWidth);
   }
@@ -238,11 +241,6 @@ export class Repair {
   #place(): Omit<Fetch, 'type' | 'buckets' | 'width'> {
     const { name } = this.#replica;
     return { subId: this.#subId, map: name, partition: this.#partition, depth: this.#depth };
-  }
-
-  #await(buckets: readonly number[]): void {
-    this.#awaited.clear();
-    for (const bucket of buckets) this.#awaited.add(bucket);
   }
 
   /** Those of the buckets that were asked for, which no longer are. */

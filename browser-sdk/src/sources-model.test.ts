@@ -235,7 +235,7 @@ const endsAsItsSource = async (plan: RepairPlan, numRuns: number): Promise<void>
 /** So that few keys are many. */
 const SMALL: RepairPlan = {
   ...PLAN,
-  depthFor: (keys) => (keys < 4 ? 0 : 1),
+  depthFor: (keys) => (keys < 7 ? 0 : 1),
   isFew: (cells) => cells <= 3,
 };
 const NARROW: RepairPlan = { ...SMALL, digestWidth: 1, keyWidth: 1 };

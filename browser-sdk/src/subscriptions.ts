@@ -247,7 +247,7 @@ export class Subscriptions {
     }
     const position = this.#position(message.ref, message.seq);
     this.#prune(null, partition, position, message.frontierMs);
-    this.#onAnswer(message, (repair) => repair.onDigest(message, position));
+    this.#onAnswer(message, (repair) => repair.onDigest(message, position, repairs.size));
   }
 
   #onAnswer(

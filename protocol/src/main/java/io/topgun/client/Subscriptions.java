@@ -250,7 +250,7 @@ final class Subscriptions {
                 partition,
                 none -> new Repair(
                         subscription.subId, replica.name(), partition, replica.slice(partition), receding.of(replica)));
-        repair.onDigest(digest, position).ifPresent(questions::add);
+        repair.onDigest(digest, position, subscription.repairs.size()).ifPresent(questions::add);
         endIfDone(subscription, partition, repair);
     }
 

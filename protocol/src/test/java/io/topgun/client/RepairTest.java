@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Test;
 
 /**
  * Whatever a client and a node hold, whatever changes while they compare, and in whichever order answers and changes arrive: at the end
@@ -36,7 +37,7 @@ class RepairTest {
             .filter(key -> Partitions.of(key) == PARTITION)
             .toList();
 
-    private static final List<Integer> SIZES = List.of(0, 5, 30, 100, 300, KEYS.size());
+    private static final List<Integer> SIZES = List.of(0, 5, 30, 55, 100, 300, KEYS.size());
 
     @Property(tries = 200, shrinking = ShrinkingMode.OFF)
     void endsWithWhatTheNodeHas(@ForAll long seed) {
@@ -58,6 +59,28 @@ class RepairTest {
                 .count();
         assertTrue(
                 digests <= 2, () -> exchange.asked.toString()); // more than one only if cut digests are equal by chance
+    }
+
+    @Test
+    void shouldTellFewCellsApartWhereOtherPartitionsAreRepairedToo() {
+        Replica replica =
+                TestReplicas.create(MAP, MapKind.VALUES, new ClientClock(() -> 1_000, "me"), TestTurns.create());
+        Subscriptions subscriptions = new Subscriptions(new Receding(() -> 0));
+        subscriptions.add(replica);
+        subscriptions.goLive();
+        subscriptions.on(new Message.Store(0, 100, 1));
+        subscriptions.takeQuestions();
+        for (int partition = 0; partition < 3; partition++) {
+            for (String key : KEYS.subList(0, 16)) {
+                replica.slice(partition).merge(key, FieldsCell.delete(Stamp.of(1, 0, "w")));
+            }
+            subscriptions.on(new NodeSlice(MAP, partition).digest(0, Prefixes.WIDTH_MAX));
+        }
+        assertEquals(
+                List.of(false, false, true),
+                subscriptions.takeQuestions().stream()
+                        .map(question -> ((Message.Fetch) question).width().isPresent())
+                        .toList());
     }
 
     /** What came from a node, and to which question it is the answer. */

@@ -12,6 +12,7 @@ import io.topgun.protocol.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ final class Exchange implements Link.Handler {
     private final String map;
     private final Copy copy;
     private final boolean byDigests;
+    private final BitSet underWay = new BitSet();
     private final List<Repair> repairs = new ArrayList<>();
     private final List<Message> crossed = new ArrayList<>();
     private final CompletableFuture<Taken> done = new CompletableFuture<>();
@@ -113,10 +115,13 @@ final class Exchange implements Link.Handler {
 
     private Optional<Message> repair(Message answer) {
         crossed.add(answer);
-        Repair repair = repairs.get(partition(answer));
+        int partition = partition(answer);
+        Repair repair = repairs.get(partition);
+        underWay.set(partition);
         Optional<Message> question = answer instanceof Message.Digest digest
-                ? repair.onDigest(digest, new Position(digest.ref(), 0, digest.seq()))
+                ? repair.onDigest(digest, new Position(digest.ref(), 0, digest.seq()), underWay.cardinality())
                 : repair.on(answer);
+        underWay.set(partition, !repair.isDone());
         question.ifPresent(crossed::add);
         return question;
     }

@@ -25,8 +25,10 @@ public final class Repair {
     private static final int DIGEST_WIDTH = 3;
     /** Bytes of the cells' digests, which are told apart only within a bucket of some 16. */
     private static final int KEY_WIDTH = 2;
-    /** Few enough cells that all may come. */
+    /** Few enough cells, of all partitions that are repaired, that all may come: to tell them apart takes a round trip more. */
     private static final int FEW_CELLS = 32;
+    /** So many cost no more bytes than to tell them apart. */
+    private static final int CHEAP_CELLS = 3;
     /** Cells picked by one question: of usual sizes, about as many as one answer brings. */
     private static final int PICKED_MAX = 1_000;
 
@@ -62,6 +64,7 @@ public final class Repair {
     private Phase phase = Phase.ROOT;
     private Optional<Position> position = Optional.empty();
     private int depth;
+    private int repairs;
     private long root;
     private long frontierMs;
     /** From another store. */
@@ -97,8 +100,13 @@ public final class Repair {
         overtaken = true;
     }
 
-    /** Takes a digest of the store that this position is of; gives what to ask next, if anything. */
-    public Optional<Message> onDigest(Message.Digest digest, Position at) {
+    /**
+     * Takes a digest of the store that this position is of; gives what to ask next, if anything.
+     *
+     * @param repairs how many of the map are under way, with this one
+     */
+    public Optional<Message> onDigest(Message.Digest digest, Position at, int repairs) {
+        this.repairs = repairs;
         if (!slice.position().map(Position::storeId).equals(Optional.of(at.storeId()))) {
             slice.forgetPosition(); // it may lack from now on what it had of that store
             moving = true;
@@ -160,11 +168,12 @@ public final class Repair {
                 awaited.add(bucket);
             }
         }
-        if (awaited.isEmpty()) {
-            return end(thorough);
-        }
-        boolean few = ((long) slice.size() * awaited.size()) >> (4 * depth) <= FEW_CELLS;
-        return thorough || few ? askBuckets() : askKeys();
+        return awaited.isEmpty() ? end(thorough) : askAboutAwaited();
+    }
+
+    private Optional<Message> askAboutAwaited() {
+        long cells = ((long) slice.size() * awaited.size()) >> (4 * depth);
+        return thorough || cells <= CHEAP_CELLS || cells * repairs <= FEW_CELLS ? askBuckets() : askKeys();
     }
 
     /** Takes some of the buckets that were asked for, and asks for the rest. */
@@ -267,14 +276,14 @@ public final class Repair {
         return askDigests();
     }
 
-    /** At a depth where a bucket has some 16 keys. So few that all may come are asked for at once. */
+    /** At a depth where a bucket has some 16 keys. So few that they are one are asked about at once. */
     private Optional<Message> askDigests() {
         int keys = slice.size();
         depth = keys < 64 ? 0 : keys < 1_024 ? 1 : keys < 16_384 ? 2 : 3;
         awaited.clear();
         if (depth == 0) {
             awaited.add(0);
-            return askBuckets();
+            return askAboutAwaited();
         }
         phase = Phase.DIGESTS;
         return fetch(Set.of(), thorough ? OptionalInt.empty() : OptionalInt.of(DIGEST_WIDTH));
