@@ -9,6 +9,14 @@ const QUIET_MS = 250;
 const LATEST_MS = 2_000;
 /** While a map comes in for the first time, packing it waits: the person waits for the map. */
 const FILLING_LATEST_MS = 10_000;
+/**
+ * A change has its whole slice written again, a 271st of the map: while changes keep coming to a large one,
+ * saves are so far apart that no more than this is written, unless they would be over a minute apart.
+ */
+const BYTES_PER_MS = 100;
+const REST_MAX_MS = 60_000;
+/** What was not written in this time may be at once, as a map that has just come. */
+const CREDIT_MS = 300_000;
 const RETRY_MS = 10_000;
 /** How long the packing may keep the page from answering. */
 const BUSY_MS = 8;
@@ -35,6 +43,7 @@ export class Checkpoints {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #touchedMs = 0;
   #dueMs = 0;
+  #restsUntilMs = -Infinity;
   #isStopped = false;
   #running: Promise<void> = Promise.resolve();
 
@@ -62,7 +71,8 @@ export class Checkpoints {
 
   #saveIn(ms: number): void {
     this.#timer = setTimeout(() => {
-      const restMs = Math.min(this.#touchedMs + QUIET_MS, this.#dueMs) - performance.now();
+      const atMs = Math.min(this.#touchedMs + QUIET_MS, this.#dueMs);
+      const restMs = Math.max(atMs, this.#restsUntilMs) - performance.now();
       if (restMs > 0) this.#saveIn(restMs);
       else void this.save(false);
     }, ms);
@@ -100,7 +110,12 @@ export class Checkpoints {
     for (const [replica, partition] of this.#dirty()) {
       replica.dirty.delete(partition);
       taken.push([replica, partition]);
-      slices.push(packed(replica, partition));
+      const slice = packed(replica, partition);
+      slices.push(slice);
+      this.#restsUntilMs = Math.min(
+        Math.max(this.#restsUntilMs, since - CREDIT_MS) + slice.block.length / BYTES_PER_MS,
+        since + REST_MAX_MS,
+      );
       if (atOnce || performance.now() - since < BUSY_MS) continue;
       await new Promise((resolve) => setTimeout(resolve));
       since = performance.now();

@@ -1,0 +1,65 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { Checkpoints } from './checkpoints.ts';
+import { HybridClock } from './clock.ts';
+import { FOREVER } from './life.ts';
+import { MemoryStore } from './memory-store.ts';
+import { partitionOf } from './partition.ts';
+import { Replica } from './replica.ts';
+import { valueCell } from './value-cell.ts';
+
+let replica: Replica;
+let checkpoints: Checkpoints;
+let savedAtMs: number[];
+let stamps: number;
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  replica = new Replica('m', 'map', Date.now, () => {});
+  replica.setStatus('synced');
+  savedAtMs = [];
+  stamps = 0;
+  const store = new MemoryStore();
+  const commit = store.commit.bind(store);
+  store.commit = (checkpoint) => {
+    savedAtMs.push(performance.now());
+    return commit(checkpoint);
+  };
+  checkpoints = new Checkpoints({
+    store: Promise.resolve(store),
+    replicas: () => [replica],
+    clock: new HybridClock(Date.now, 'w'),
+    keepsCells: () => true,
+    isLive: () => true,
+    onError: () => {},
+  });
+});
+
+afterEach(() => void vi.useRealTimers());
+
+/** Changes a slice of this size once a second; gives the time between the last two saves. */
+async function change(bytes: number, seconds: number): Promise<number> {
+  const value = new Uint8Array(bytes);
+  for (let i = 0; i < seconds; i++) {
+    const cell = valueCell({ ms: ++stamps, counter: 0, writer: 'w' }, value, FOREVER);
+    replica.confirm(partitionOf('k'), 'k', cell);
+    checkpoints.touch();
+    await vi.advanceTimersByTimeAsync(1_000);
+  }
+  const [before = 0, last = 0] = savedAtMs.slice(-2);
+  return Math.round((last - before) / 1_000);
+}
+
+describe('what keeps changing', () => {
+  it('is saved each time while it is small', async () => {
+    expect(await change(50_000, 600)).toBe(1);
+  });
+
+  it('is saved each time at first, then as seldom as 100 kB a second allow', async () => {
+    expect(await change(1_000_000, 20)).toBe(1);
+    expect(await change(1_000_000, 60)).toBe(10);
+  });
+
+  it('is saved once a minute, however large', async () => {
+    expect(await change(20_000_000, 200)).toBe(60);
+  });
+});
