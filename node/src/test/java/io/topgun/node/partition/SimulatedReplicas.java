@@ -44,6 +44,9 @@ final class SimulatedReplicas {
 
     private long uids;
     private long stores;
+    /** How far behind all links are said to be. */
+    long delayMs;
+
     long shippedBytes;
     long comparedMessages;
 
@@ -213,7 +216,17 @@ final class SimulatedReplicas {
                     () -> fault,
                     incarnations,
                     new GivenDirectory(() -> SimulatedReplicas.this.view(this)),
-                    (to, partition, command) -> network.send(this, to, command),
+                    new Peers() {
+                        @Override
+                        public void tell(NodeId to, int partition, PartitionReplica.Command command) {
+                            network.send(Machine.this, to, command);
+                        }
+
+                        @Override
+                        public long delayMs(NodeId to) {
+                            return delayMs;
+                        }
+                    },
                     Level.PERSISTED,
                     new InHand(),
                     new Selections(),
