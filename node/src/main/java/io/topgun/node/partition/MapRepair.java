@@ -32,6 +32,9 @@ final class MapRepair {
     /** Of a cell on the way, about: which is all that is needed to choose a depth. */
     private static final int CELL_BYTES = 64;
 
+    /** A bucket that is written to meanwhile comes whole, in one answer: so it is to have no more than this, as far as depths go. */
+    private static final int BUCKET_BYTES_MAX = 256 << 10;
+
     private static final int CELLS_ASKED_MAX = 1_000;
     private static final int PREFIXES_ASKED_MAX = 16_000;
 
@@ -131,7 +134,8 @@ final class MapRepair {
         long cells = (long) size * differing.size() / theirs.length;
         long cellBytes = keep == Repair.Keep.FRESH ? CELL_BYTES : width();
         long deeperBytes = 16L * Long.BYTES * theirs.length;
-        if (depth < DEPTH_MAX && cells * cellBytes > deeperBytes) {
+        boolean areLarge = !differing.isEmpty() && own.heapBytes(map) >> (4 * depth) > BUCKET_BYTES_MAX;
+        if (depth < DEPTH_MAX && (areLarge || cells * cellBytes > deeperBytes)) {
             depth++;
         } else {
             digests = theirs;

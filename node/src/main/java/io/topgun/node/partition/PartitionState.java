@@ -150,6 +150,11 @@ final class PartitionState {
         return slice == null ? 0 : slice.size();
     }
 
+    long heapBytes(String map) {
+        Slice slice = slices.get(map);
+        return slice == null ? 0 : slice.heapBytes();
+    }
+
     /**
      * An admission to the state as it is now.
      *
@@ -278,7 +283,7 @@ final class PartitionState {
             upTo = oldest.seq();
             Entry entry = oldest.next();
             entries.add(entry);
-            bytes += approximateBytes(entry);
+            bytes += Bounds.approximateBytes(entry.key(), entry.cell());
             addRest(oldest, walks);
         }
         return new Changes(entries, new Cursor(seq, droppedSeq), false);
@@ -288,11 +293,6 @@ final class PartitionState {
         if (walk.hasNext()) {
             walks.add(walk);
         }
-    }
-
-    /** Size of an entry on the wire, about. */
-    static long approximateBytes(Entry entry) {
-        return Bounds.approximateBytes(entry.key(), entry.cell());
     }
 
     /** As {@link Slices#digests}. */
@@ -320,7 +320,7 @@ final class PartitionState {
         if (slice == null || !Selection.isName(name)) {
             return Optional.ofNullable(slice);
         }
-        return Selection.of(name).map(selection -> new SelectedRows(selection, slice, codec));
+        return Selection.of(name).map(selection -> new SelectedRows(selection, slice));
     }
 
     Optional<Cell> cell(String map, String key) {

@@ -24,7 +24,7 @@ public sealed interface ReadReply extends ClusterMessage {
         };
         long bytes = 0;
         for (Entry entry : entries) {
-            bytes += PartitionState.approximateBytes(entry);
+            bytes += Bounds.approximateBytes(entry.key(), entry.cell());
         }
         return bytes;
     }

@@ -69,7 +69,7 @@ final class Reader {
             }
             for (Entry entry : found.getOrDefault(bucket, List.of())) {
                 cells.add(entry);
-                bytes += PartitionState.approximateBytes(entry);
+                bytes += Bounds.approximateBytes(entry.key(), entry.cell());
             }
             answered.add(bucket);
         }
@@ -131,7 +131,7 @@ final class Reader {
                 bytes += pick.width();
                 for (Entry entry : some) {
                     cells.add(entry);
-                    bytes += PartitionState.approximateBytes(entry);
+                    bytes += Bounds.approximateBytes(entry.key(), entry.cell());
                 }
             }
             if (!prefixes.isEmpty()) {

@@ -46,7 +46,7 @@ public final class RecentChunks {
     private static boolean isSmall(List<Entry> entries) {
         long bytes = 0;
         for (Entry entry : entries) {
-            bytes += PartitionState.approximateBytes(entry);
+            bytes += Bounds.approximateBytes(entry.key(), entry.cell());
             if (bytes > CHUNK_BYTES_MAX) {
                 return false;
             }

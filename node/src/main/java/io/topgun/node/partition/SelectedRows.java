@@ -3,7 +3,6 @@ package io.topgun.node.partition;
 import io.topgun.crdt.DigestTree;
 import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
-import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Selection;
 import java.util.Set;
@@ -12,12 +11,10 @@ import java.util.Set;
 final class SelectedRows implements Rows {
     private final Selection selection;
     private final Slice share;
-    private final CellCodec codec;
 
-    SelectedRows(Selection selection, Slice share, CellCodec codec) {
+    SelectedRows(Selection selection, Slice share) {
         this.selection = selection;
         this.share = share;
-        this.codec = codec;
     }
 
     @Override
@@ -37,27 +34,24 @@ final class SelectedRows implements Rows {
 
     private void hashes(DigestTree.Sink sink) {
         for (Slice.Walk all = changedBehind(0); all.hasNext(); ) {
-            Entry entry = all.next();
-            sink.accept(bucketBits(entry), digest(entry));
+            long digest = share.digestOfNext(all);
+            sink.accept(bucketBits(all.next()), digest);
         }
     }
 
     @Override
     public void inBuckets(Set<Integer> buckets, int depth, Slice.BucketVisitor visitor) {
         for (Slice.Walk all = changedBehind(0); all.hasNext(); ) {
+            long digest = share.digestOfNext(all);
             Entry entry = all.next();
             int bucket = Partitions.bucket(bucketBits(entry), depth);
             if (buckets.contains(bucket)) {
-                visitor.visit(bucket, entry, digest(entry));
+                visitor.visit(bucket, entry, digest);
             }
         }
     }
 
     private static int bucketBits(Entry entry) {
         return Partitions.bucketBits(Murmur3.hash(entry.key()));
-    }
-
-    private long digest(Entry entry) {
-        return codec.hash(entry.key(), entry.cell());
     }
 }

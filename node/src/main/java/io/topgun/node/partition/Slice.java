@@ -190,6 +190,11 @@ final class Slice implements Rows {
         return row.digest();
     }
 
+    /** The digest of the entry that comes next in a walk through this slice. */
+    long digestOfNext(Walk walk) {
+        return digest(Objects.requireNonNull(walk.next));
+    }
+
     @Override
     public long[] digests(int depth) {
         DigestTree tree = digests != null ? digests : DigestTree.of(rows.size(), this::hashes);

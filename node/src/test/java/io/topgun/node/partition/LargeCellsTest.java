@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Stamp;
@@ -11,6 +12,7 @@ import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Op;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,21 @@ class LargeCellsTest {
                         .changesSince(Set.of("m"), seq, Integer.MAX_VALUE)
                         .entries()
                         .size());
+    }
+
+    @Test
+    void shouldFetchLittleElseWithALargeEntryThatIsWrittenToWhileItIsCompared() {
+        Sides sides = new Sides();
+        for (int i = 0; i < 1_000; i++) {
+            Event event = Histories.merged("m", "k" + i, field("text", 20_000));
+            List.of(sides.source, sides.own).forEach(side -> side.apply(event));
+        }
+        for (int i = 0; i < 100; i++) {
+            sides.live.add(() -> sides.source.apply(Histories.merged("m", "k0", field("n", 1))));
+        }
+        sides.live.remove().run();
+        sides.repair(Repair.Keep.ALL, 256 << 10, Integer.MAX_VALUE, new Random(1));
+        assertTrue(sides.bytes > 20_000 && sides.bytes < 256 << 10, sides.bytes + " bytes");
     }
 
     @Test
