@@ -59,6 +59,14 @@ describe('what keeps changing', () => {
     expect(await change(1_000_000, 60)).toBe(10);
   });
 
+  it('is saved soon when an own write is settled', async () => {
+    await change(20_000_000, 10);
+    const saves = savedAtMs.length;
+    checkpoints.settle({ writer: 'w', id: 1 });
+    await vi.advanceTimersByTimeAsync(2_000);
+    expect(savedAtMs.length).toBe(saves + 1);
+  });
+
   it('is saved once a minute, however large', async () => {
     expect(await change(20_000_000, 200)).toBe(60);
   });

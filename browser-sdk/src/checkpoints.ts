@@ -72,8 +72,9 @@ export class Checkpoints {
   #saveIn(ms: number): void {
     this.#timer = setTimeout(() => {
       const atMs = Math.min(this.#touchedMs + QUIET_MS, this.#dueMs);
-      const restMs = Math.max(atMs, this.#restsUntilMs) - performance.now();
-      if (restMs > 0) this.#saveIn(restMs);
+      // What was written here does not rest: a write that was refused would be sent again after a reload.
+      const restMs = Math.max(atMs, this.#settled[0] ? 0 : this.#restsUntilMs) - performance.now();
+      if (restMs > 0) this.#saveIn(Math.min(restMs, LATEST_MS));
       else void this.save(false);
     }, ms);
   }
