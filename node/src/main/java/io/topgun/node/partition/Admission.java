@@ -25,8 +25,8 @@ final class Admission {
     private static final long CHANGE_BYTES_MAX = 1 << 20;
     /** Of the entries that clients' operations make in one turn, however small these are: as much is copied. */
     private static final long MERGED_BYTES_MAX = 256 << 20;
-    /** So much of each entry is made beyond that, or who adds to a large set would have the small entries beside it refused. */
-    private static final long ENTRY_MERGED_BYTES = 16 << 10;
+    /** Entries up to this size are changed beyond that, or who adds to a large set would have those beside it refused. */
+    private static final long SMALL_ENTRY_BYTES = 16 << 10;
 
     private final Limits limits;
     private final boolean isFull;
@@ -91,10 +91,16 @@ final class Admission {
     private static final class Pending {
         private @Nullable Cell state;
         private @Nullable Cell delta;
-        private long mergedBytes;
+        private boolean isLarge;
 
         Pending(Optional<Cell> state) {
             this.state = state.orElse(null);
+        }
+
+        /** Kept, as to find that out takes as long as it is large. */
+        boolean isLarge(String key) {
+            isLarge = isLarge || (state != null && Bounds.approximateBytes(key, state) > SMALL_ENTRY_BYTES);
+            return isLarge;
         }
     }
 
@@ -193,7 +199,7 @@ final class Admission {
 
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing
     private Optional<Rejection> decide(Op op, long stampMsMax, Allowed allowed, Pending entry) {
-        if (mergedBytes > MERGED_BYTES_MAX && entry.mergedBytes > ENTRY_MERGED_BYTES) {
+        if (mergedBytes > MERGED_BYTES_MAX && entry.isLarge(op.key())) {
             return rejection(op, ErrorCode.OVERLOADED, "too many changes of large entries at once");
         }
         Cell state = entry.state;
@@ -210,9 +216,7 @@ final class Admission {
             return rejection(op, ErrorCode.STALE, "older than the frontier " + frontierMs);
         }
         Cell joined = state == null ? op.delta() : Kinds.merge(state, op.delta());
-        long bytes = Bounds.approximateBytes(op.key(), joined);
-        entry.mergedBytes += bytes;
-        mergedBytes += bytes;
+        mergedBytes += Bounds.approximateBytes(op.key(), joined);
         if (joined == state) {
             return Optional.empty();
         }

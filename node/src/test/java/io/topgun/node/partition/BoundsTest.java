@@ -185,9 +185,10 @@ class BoundsTest {
         List<ErrorCode> refused = refused(many);
         assertEquals(Set.of(ErrorCode.OVERLOADED), Set.copyOf(refused));
         assertEquals(2_000 - (256 << 20) / 200_000, refused.size(), 2, "all behind 256 MiB");
-        Op[] withAnother = Arrays.copyOf(many, many.length + 1);
-        withAnother[many.length] = op(many.length, "small", update(2, "n", ONE));
-        assertEquals(refused, refused(withAnother), "but none of another entry");
+        Op[] withOthers = Arrays.copyOf(many, many.length + 2);
+        withOthers[many.length] = op(many.length, "small", update(2, "n", ONE));
+        withOthers[many.length + 1] = op(many.length + 1, "k1", update(2, "n", ONE));
+        assertEquals(refused.size() + 1, refused(withOthers).size(), "of other entries the large one only");
     }
 
     private static CounterCell shares(int count, long plus) {
