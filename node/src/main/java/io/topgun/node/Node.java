@@ -48,7 +48,6 @@ import io.topgun.node.settings.NodeSettings;
 import io.topgun.node.settings.SettingsException;
 import io.topgun.node.vitals.Vitals;
 import io.topgun.persistence.rocksdb.RocksPersistence;
-import io.topgun.persistence.rocksdb.StoreHealth;
 import io.topgun.protocol.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -72,7 +71,6 @@ import scala.concurrent.ExecutionContextExecutor;
 /** A running node: wires the parts together and knows whether they are ready. */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final String HANGS = "the disk does not answer in time";
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     /** So long a replica may take to answer who reads an entry. */
     private static final Duration READ_WITHIN = Duration.ofSeconds(1);
@@ -98,21 +96,10 @@ final class Node {
     private final Vacancies vacancies;
     private final Readiness readiness;
     private final Locks locks;
+    private final Troubles troubles;
     private final Notices notices = new Notices();
     private final DiskSpace space;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-
-    /** As it was a moment ago: to look after the store and the clock is too slow for every operation. */
-    private volatile boolean takesWrites = true;
-
-    private volatile boolean isWithoutClients;
-    /** Of the watch alone. */
-    private final Hanging disk = new Hanging();
-
-    /** Of the watch alone. */
-    private boolean isLeaving;
-    /** Of the watch alone: why it takes no writes, as the others know it. */
-    private String toldFault = "";
 
     private Node(NodeSettings settings) {
         sessionSettings = sessionSettings(settings);
@@ -133,6 +120,7 @@ final class Node {
         incarnations = StoredPartitions.begin(store, storeDir.resolve("incarnations"));
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store));
+        troubles = new Troubles(store, clock, membership, directory);
         space = new DiskSpace(settings.dataDir().toFile());
         if (isAnyPort) {
             port.keep(system.address().getPort().orElseThrow());
@@ -161,13 +149,12 @@ final class Node {
         NodeMetrics.bind(registry, replicas, clock, store, directory);
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
-        NodeMetrics.bindDisk(registry, disk);
         space.bindTo(registry);
         guardHeap(settings);
         Ending.watch(membership, vitals);
         system.scheduler().scheduleAtFixedRate(HOLD_UP_MAX, HOLD_UP_MAX, inHand::goOn, system.executionContext());
-        RemotePeers peers = RemotePeers.open(system, membership.self(), replicas);
-        NodeMetrics.bindLinks(registry, peers);
+        Peers peers = RemotePeers.open(system, membership.self(), replicas);
+        NodeMetrics.bindTroubles(registry, troubles, directory, peers);
         ActorRef<Hub.Command> hub = hub(peers);
         SyncRoute sync = new SyncRoute(
                 system,
@@ -181,7 +168,7 @@ final class Node {
                 registry);
         Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), space::look);
         NodeMetrics.bindLocks(registry, locks);
-        vitals.repeat(() -> watch(sync), "watch", WATCH_EVERY, blocking());
+        vitals.repeat(() -> troubles.look(peers, why -> sendAway(sync, why)), "watch", WATCH_EVERY, blocking());
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());
         HttpRoutes.Ports ports = new HttpRoutes.Ports(
                 this::whyNotReady,
@@ -264,45 +251,15 @@ final class Node {
 
     private NodeGrid grid(Peers peers, ActorRef<Hub.Command> hub) {
         RemoteWrites.Ports ports =
-                new RemoteWrites.Ports(directory, replicas, peers, () -> takesWrites, NodeClock::awakeMs);
+                new RemoteWrites.Ports(directory, replicas, peers, troubles::takesWrites, NodeClock::awakeMs);
         ActorRef<RemoteWrites.Command> writes = vitals.start(RemoteWrites.create(gridSettings, ports), "remote-writes");
-        return new NodeGrid(
-                new NodeGrid.Ports(directory, replicas, incarnations, peers, hub, writes, clock, () -> takesWrites));
+        return new NodeGrid(new NodeGrid.Ports(
+                directory, replicas, incarnations, peers, hub, writes, clock, troubles::takesWrites));
     }
 
-    private void watch(SyncRoute sync) {
-        clock.watch();
-        StoreHealth health = store.health();
-        Optional<String> broken = health.failure();
-        boolean hangs = disk.look(store.stats(), health.waitingWrites());
-        goWithoutClients(hangs && directory.view().othersTakeWrites(), sync);
-        Optional<String> fault = broken.or(clock::fault);
-        takesWrites = fault.isEmpty() && !isWithoutClients;
-        fault = fault.or(() -> hangs ? Optional.of(HANGS) : Optional.empty());
-        if (membership.isEnding()) {
-            return;
-        }
-        if (broken.isPresent() && !isLeaving) {
-            isLeaving = true;
-            toldFault = ""; // rather this one than that of the clock
-            // What it has is made anew elsewhere; until it is started again others do not count on it.
-            LOG.error("This node takes no writes: {}. Make room, then start it again", broken.get());
-            directory.leave();
-        }
-        if (fault.isPresent() == toldFault.isEmpty()) {
-            toldFault = fault.orElse("");
-            directory.fault(toldFault);
-        }
-    }
-
-    /** What waits for a disk, and what changes meanwhile, reaches nobody here. */
-    private void goWithoutClients(boolean now, SyncRoute sync) {
-        boolean isNews = now && !isWithoutClients;
-        isWithoutClients = now;
-        if (isNews) {
-            sync.moveOn(HANGS);
-            locks.stepDown();
-        }
+    private void sendAway(SyncRoute sync, String why) {
+        sync.moveOn(why);
+        locks.stepDown();
     }
 
     /** Apart from the watch: on a disk in a network this may hang, too. */
@@ -313,7 +270,7 @@ final class Node {
     }
 
     private Optional<String> whyNotServing() {
-        return isWithoutClients ? Optional.of(HANGS) : sources.whyNotWhole();
+        return troubles.whyWithoutClients().or(sources::whyNotWhole);
     }
 
     private CompletionStage<Void> startLocks() {

@@ -15,7 +15,7 @@ import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Room;
 import io.topgun.node.locks.Locks;
 import io.topgun.node.partition.LocalReplicas;
-import io.topgun.node.partition.RemotePeers;
+import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.ReplicationMetrics;
 import io.topgun.node.settings.SettingsException;
 import io.topgun.node.settings.TlsFiles;
@@ -70,22 +70,21 @@ final class NodeMetrics {
                 .gauge("topgun.lock.voters", "Nodes that decide about locks and are there", locks, Locks::votersThere);
     }
 
-    static void bindDisk(MeterRegistry registry, Hanging disk) {
-        new NodeMetrics(registry)
-                .gauge(
-                        "topgun.store.hangs",
-                        "1 while the disk takes seconds for what waits",
-                        disk,
-                        d -> d.hangs() ? 1 : 0);
-    }
-
-    static void bindLinks(MeterRegistry registry, RemotePeers peers) {
-        new NodeMetrics(registry)
-                .gauge(
-                        "topgun.link.delay.seconds",
-                        "How long a message and its answer wait for the slowest link to another node",
-                        peers,
-                        p -> p.greatestDelayMs() / 1e3);
+    static void bindTroubles(MeterRegistry registry, Troubles troubles, Directory directory, Peers peers) {
+        NodeMetrics metrics = new NodeMetrics(registry);
+        metrics.gauge(
+                "topgun.store.hangs",
+                "1 while the disk takes seconds for what waits",
+                troubles,
+                t -> t.diskHangs() ? 1 : 0);
+        metrics.gauge(
+                "topgun.link.delay.seconds",
+                "How long a message and its answer wait for the slowest link to another node",
+                directory,
+                d -> d.view().nodes().stream()
+                        .mapToDouble(node -> peers.delay(node.id()).ms() / 1e3)
+                        .max()
+                        .orElse(0));
     }
 
     /** Nodes that are connected go on with what has expired; none gets in any more. */

@@ -99,10 +99,8 @@ public record ClusterView(
     /** Whether there are other nodes for those of this one's clients that write. */
     public boolean othersTakeWrites() {
         return nodes.stream()
-                .anyMatch(node -> !node.id().equals(self)
-                        && node.isReachable()
-                        && !node.isLeaving()
-                        && node.fault().isEmpty());
+                .anyMatch(
+                        node -> !node.id().equals(self) && node.isReachable() && !node.isLeaving() && !node.isFaulty());
     }
 
     /** Whether every partition is live somewhere. */

@@ -38,14 +38,6 @@ final class Delays {
 
     /** For how long the oldest probe has been on its way that is not back. */
     long ms(Lane lane, long nowMs) {
-        return Math.max(0, nowMs - answeredMs.getOrDefault(lane, nowMs) - PROBE_EVERY.toMillis());
-    }
-
-    /** The greatest of all lanes. */
-    long greatestMs(long nowMs) {
-        return answeredMs.keySet().stream()
-                .mapToLong(lane -> ms(lane, nowMs))
-                .max()
-                .orElse(0);
+        return Math.clamp(nowMs - answeredMs.getOrDefault(lane, nowMs) - PROBE_EVERY.toMillis(), 0, Delay.MS_MAX);
     }
 }

@@ -30,7 +30,7 @@ public final class KnownNodes {
             if (node.isLeaving()) {
                 stores.remove(address);
             }
-            if (node.fault().isEmpty() || !node.isLeaving()) {
+            if (!node.isFaulty() || !node.isLeaving()) {
                 failed.remove(address);
             } else {
                 failed.add(address);

@@ -87,17 +87,12 @@ public final class Links {
         });
     }
 
-    /** How long a question to a node and its answer wait for the link at present, in ms; without end where nothing gets through. */
-    public long delayMs(NodeId to) {
+    /** How far behind the link to a member is. */
+    public Delay delay(NodeId to) {
         long nowMs = nowMs();
-        return Math.max(
+        return new Delay(
                 delays.ms(new Delays.Lane(to.address(), GATE), nowMs),
                 delays.ms(new Delays.Lane(to.address(), LARGE_GATE), nowMs));
-    }
-
-    /** The greatest {@link #delayMs} of all members. */
-    public long greatestDelayMs() {
-        return delays.greatestMs(nowMs());
     }
 
     private static long nowMs() {

@@ -25,6 +25,11 @@ public record NodeInfo(
         String fault,
         Replicas replicas) {
 
+    /** The fault of a node that may not answer for what is on its disk. */
+    public static final String HANGS = "the disk does not answer in time";
+    /** That of a node which others are to go around, and which takes writes where nobody else does. */
+    public static final String CONGESTED = "the links to the other nodes are too narrow";
+
     public NodeInfo {
         memory = Objects.requireNonNullElse(memory, Memory.UNKNOWN); // as an earlier version tells it
     }
@@ -39,6 +44,11 @@ public record NodeInfo(
             boolean isLeaving,
             Replicas replicas) {
         this(id, storeId, incarnation, url, isReachable, isLeaving, false, Memory.UNKNOWN, "", replicas);
+    }
+
+    /** Whether something is wrong with its disk or its clock. */
+    public boolean isFaulty() {
+        return !fault.isEmpty() && !fault.equals(CONGESTED);
     }
 
     /** The same with other replicas. */

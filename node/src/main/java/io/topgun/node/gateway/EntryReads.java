@@ -7,6 +7,7 @@ import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
+import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.partition.PartitionReplica;
@@ -27,14 +28,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 
 /**
  * Reads of single entries that miss nothing which was acknowledged as {@code REPLICATED} before, as who holds a lock needs them.
  *
  * <p>Such a write is in the journals of two replicas, one of which may be gone since. So all that may have it have to answer, and a node that
- * has not heard of all others yet, or knows of a disk whose replica does not run yet, or of no live one, cannot tell. A node that takes no
- * writes, as its disk may hang, is the one that is gone where nobody else is.
+ * has not heard of all others yet, or knows of a disk whose replica does not run yet, or of no live one, cannot tell. A node whose disk
+ * hangs is the one that is gone, unless another has gone or was restarted since.
  */
 public final class EntryReads {
     private static final int DEPTH = 3;
@@ -46,6 +48,8 @@ public final class EntryReads {
     private final Answers answers;
     private final Duration patience;
     private final LongSupplier frontierMs;
+    /** Those that there were when no disk hung last; none before that was seen. */
+    private volatile Set<NodeId> members = Set.of();
 
     /**
      * Reads.
@@ -59,6 +63,17 @@ public final class EntryReads {
         this.answers = answers;
         this.patience = patience;
         this.frontierMs = frontierMs;
+        directory.listen(this::seen);
+    }
+
+    private void seen(ClusterView view) {
+        if (view.isComplete() && view.nodes().stream().noneMatch(EntryReads::hangs)) {
+            members = members(view);
+        }
+    }
+
+    private static Set<NodeId> members(ClusterView view) {
+        return view.nodes().stream().map(NodeInfo::id).collect(Collectors.toSet());
     }
 
     /** The entry as its replicas have it together, which is none or one; empty if that cannot be told now. */
@@ -75,7 +90,7 @@ public final class EntryReads {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         int bucket = Partitions.bucket(Partitions.bucketBits(Murmur3.hash(key)), DEPTH);
-        List<NodeInfo> asked = withoutOneInTrouble(running, partition);
+        List<NodeInfo> asked = withoutOneThatHangs(running, partition, view);
         Heard heard = new Heard(asked.size());
         Answers.Address address = answers.open(heard::on);
         long tag = address.firstTag();
@@ -96,13 +111,18 @@ public final class EntryReads {
                 });
     }
 
-    private static List<NodeInfo> withoutOneInTrouble(List<NodeInfo> running, int partition) {
-        List<NodeInfo> sound =
-                running.stream().filter(node -> node.fault().isEmpty()).toList();
+    private List<NodeInfo> withoutOneThatHangs(List<NodeInfo> running, int partition, ClusterView view) {
+        List<NodeInfo> sound = running.stream().filter(node -> !hangs(node)).toList();
         boolean areEnough = sound.size() == running.size() - 1
                 && sound.size() >= 2
-                && sound.stream().allMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
+                && sound.stream().allMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE)
+                && !members.isEmpty()
+                && members(view).containsAll(members);
         return areEnough ? sound : running;
+    }
+
+    private static boolean hangs(NodeInfo node) {
+        return node.fault().equals(NodeInfo.HANGS);
     }
 
     /** What replicas have answered. */

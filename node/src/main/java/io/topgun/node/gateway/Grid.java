@@ -27,6 +27,9 @@ interface Grid {
     /** Asks the replica that a partition is read from. Question or answer may be lost. */
     void ask(Source source, int partition, PartitionReplica.Command question);
 
+    /** How long question and answer wait for the link to a source at present. */
+    long delayMs(Source source);
+
     /**
      * Whether the log of the replica that a partition is read from goes on from a position that was taken in another incarnation of its
      * store; false where that is not known here.

@@ -94,6 +94,11 @@ public final class NodeGrid implements Grid {
     }
 
     @Override
+    public long delayMs(Source source) {
+        return ports.peers().delay(source.node()).ms();
+    }
+
+    @Override
     public boolean goesOnFrom(Source source, int partition, Position earlier) {
         return source.ref() == 0 && ports.incarnations().of(partition).includes(earlier.incarnation(), earlier.seq());
     }

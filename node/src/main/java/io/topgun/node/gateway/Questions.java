@@ -5,6 +5,7 @@ import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Prefixes;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -25,6 +27,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * question was given up, as when the partition got another source, is nobody's.
  */
 final class Questions {
+    /** After which an answer that has not come is taken for lost; between once and twice of it passes. */
+    static final Duration PERIOD = Duration.ofSeconds(5);
+
     /** Why something is asked. */
     sealed interface Purpose {
         /** What a slow socket made us let go, or another source brings; the client stands at the change {@code clientSeq}. */
@@ -203,9 +208,14 @@ final class Questions {
         return giveUp(asked -> partitions.get(asked.question.partition()));
     }
 
-    /** Gives up what has had no answer in its whole periods, of which one ends with each call; returns it as it is to be asked again. */
-    List<Question> giveUpOld() {
-        List<Question> old = giveUp(asked -> asked.age >= asked.question.periods());
+    /**
+     * Gives up what has had no answer in its whole periods, of which one ends with each call; returns it as it is to be asked again.
+     *
+     * @param delayMs how long the answers of a partition wait for their link, which does not count
+     */
+    List<Question> giveUpOld(IntToLongFunction delayMs) {
+        List<Question> old = giveUp(asked -> asked.age
+                >= asked.question.periods() + delayMs.applyAsLong(asked.question.partition()) / PERIOD.toMillis());
         underWay.values().forEach(asked -> asked.age++);
         return old.stream().map(Question::again).toList();
     }

@@ -108,7 +108,8 @@ final class Reads {
 
     /** Asks again what has had no answer for a whole period: messages between nodes may be lost. Called once a period. */
     void askAgain() {
-        for (Question question : questions.giveUpOld()) {
+        for (Question question :
+                questions.giveUpOld(p -> sources.of(p).map(grid::delayMs).orElse(0L))) {
             if (!stopped && !(question.purpose() instanceof Purpose.None)) {
                 ask(question);
             }

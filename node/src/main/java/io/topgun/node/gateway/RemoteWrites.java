@@ -163,6 +163,10 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         }
     }
 
+    private long givenUpAfterMs() {
+        return ATTEMPTS_MAX * settings.submitTimeout().toMillis();
+    }
+
     private Duration tickEvery() {
         return settings.submitTimeout().dividedBy(10).plusMillis(1);
     }
@@ -199,11 +203,11 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         });
     }
 
-    /** The best that has not had them; one that lags only if all do. */
+    /** The best that has not had them; one that lags only if all do, and none whose link would keep them until they are given up. */
     private Optional<NodeId> next(InFlight one) {
         Optional<NodeId> spared = Optional.empty();
         for (NodeId node : writers.computeIfAbsent(one.partition, partition -> Sources.writers(view, partition))) {
-            if (one.tried.contains(node)) {
+            if (one.tried.contains(node) || ports.peers().delay(node).ordinaryMs() >= givenUpAfterMs()) {
                 continue;
             }
             if (!laggards.isSpared(mark(node), one.sentMs)) {
@@ -261,7 +265,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         long timeoutMs = settings.submitTimeout().toMillis();
         for (Map.Entry<Long, InFlight> entry : new ArrayList<>(inFlight.entrySet())) {
             InFlight one = entry.getValue();
-            if (nowMs - one.sinceMs >= ATTEMPTS_MAX * timeoutMs) {
+            if (nowMs - one.sinceMs >= givenUpAfterMs()) {
                 done(entry.getKey(), one);
                 one.apply.refuse(ErrorCode.NOT_PERSISTED, "no replica has answered in time");
             } else if (nowMs - dueSinceMs(one) >= timeoutMs || one.to.isEmpty() || isSilent(one, nowMs)) {

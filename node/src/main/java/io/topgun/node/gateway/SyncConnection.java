@@ -41,9 +41,6 @@ import org.slf4j.LoggerFactory;
 final class SyncConnection extends ChannelInboundHandlerAdapter implements Subscriber, OpenConnections.Connection {
     private static final Logger LOG = LoggerFactory.getLogger(SyncConnection.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
-    /** Period after which an answer that has not come is taken for lost; between once and twice of it passes. */
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(5);
-
     private static final long SIGN_EVERY_MS = 2_000;
     private static final long NO_PIECE = Long.MIN_VALUE;
 
@@ -313,7 +310,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         }
         if (session().awaitsAnswers() && !awaitsAnswers) {
             awaitsAnswers = true;
-            after(ASK_AGAIN_AFTER, this::askAgain);
+            after(Questions.PERIOD, this::askAgain);
         }
         readOnIfMay();
     }

@@ -43,20 +43,19 @@ final class Comparison {
         return repair.next(state);
     }
 
-    /** Whether the answer to the question under way is not to be waited for any longer. */
-    boolean isLate(long nowMs, Patience patience, List<Sibling> siblings) {
-        return patience.isLost(with.id(), nowMs - askedMs)
-                || patience.isBetterElsewhere(with.id(), nowMs - askedMs, siblings);
+    /** For how long the question under way has had no answer. */
+    long waitedMs(long nowMs) {
+        return nowMs - askedMs;
     }
 
     /** Whether it keeps a sibling that hands over waiting for an answer that may never come. */
-    boolean isStalled(long nowMs) {
-        return nowMs - askedMs >= STALLED_MS;
+    boolean isStalled(long nowMs, long delayMs) {
+        return waitedMs(nowMs) >= STALLED_MS + delayMs;
     }
 
-    /** Whether one that is late is to be asked once more. */
-    boolean mayTryAgain(long nowMs, Patience patience) {
-        return patience.isLost(with.id(), nowMs - askedMs) && ++tries < TRIES_MAX;
+    /** Whether it may be asked once more. */
+    boolean mayTryAgain() {
+        return ++tries < TRIES_MAX;
     }
 
     /** Whether this tag is that of the question under way. */

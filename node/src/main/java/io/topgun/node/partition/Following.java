@@ -28,7 +28,6 @@ final class Following {
     private boolean hadState;
 
     private final Patience patience;
-    private final long recoveryMs;
     private final Map<NodeId, Source> sources = new LinkedHashMap<>();
     private List<Sibling> siblings = List.of();
     /** Who has not told yet what it has may be the one to read from. */
@@ -85,18 +84,16 @@ final class Following {
      *
      * @param isNew whether it began with nothing, and has not caught up with anybody since
      * @param hadState whether it has something all the same
-     * @param recoveryMs how long a new one waits for the live sibling that went before it had all
      */
-    Following(boolean isNew, boolean hadState, Patience patience, long recoveryMs) {
+    Following(boolean isNew, boolean hadState, Patience patience) {
         this.own = isNew ? ReplicaState.NEW : ReplicaState.RETURNING;
         this.hadState = hadState;
         this.patience = patience;
-        this.recoveryMs = recoveryMs;
     }
 
     /** Of the same replica once it has recovered anew, as its journal had failed: who was live may have gone meanwhile. */
     Following again(boolean isNew, boolean hadState) {
-        Following next = new Following(isNew, hadState, patience, recoveryMs);
+        Following next = new Following(isNew, hadState, patience);
         next.siblings = siblings;
         next.liveSeenMs = liveSeenMs;
         return next;
@@ -146,6 +143,17 @@ final class Following {
     /** Whether a sibling is compared with that cannot be followed before. */
     boolean isComparing() {
         return sources.values().stream().anyMatch(source -> source.phase == Phase.COMPARING);
+    }
+
+    /** Whether to give up an answer that waits for its link. A comparison that has to be made anyway gives way only to another such. */
+    boolean isBetterElsewhere(NodeId asked, long waitedMs) {
+        boolean isNeeded = own == ReplicaState.LIVE && isComparing();
+        return patience.isSpent(
+                        waitedMs,
+                        sources.values().stream().mapToInt(it -> it.failures).sum())
+                && sources.values().stream()
+                        .filter(it -> !it.sibling.id().equals(asked) && (!isNeeded || it.phase == Phase.UNKNOWN))
+                        .anyMatch(it -> it.sibling.isLive() && patience.isFree(it.sibling));
     }
 
     /** The siblings that run. */
@@ -286,8 +294,7 @@ final class Following {
         NodeId id = source.sibling.id();
         long waitedMs = nowMs - source.askedMs;
         boolean isLost = patience.isLost(id, waitedMs);
-        if (own != ReplicaState.LIVE
-                && (isLost ? ++source.tries == TRIES_MAX : patience.isBetterElsewhere(id, waitedMs, siblings))) {
+        if (own != ReplicaState.LIVE && (isLost ? ++source.tries == TRIES_MAX : isBetterElsewhere(id, waitedMs))) {
             giveUp(source, Phase.WAITING);
             return Optional.empty();
         }
@@ -327,7 +334,7 @@ final class Following {
 
     /** Whether who went had more than a new replica has by now, and may be back with it. */
     private boolean isToReturn(long nowMs) {
-        return own == ReplicaState.NEW && nowMs - liveSeenMs < recoveryMs;
+        return own == ReplicaState.NEW && nowMs - liveSeenMs < patience.recoveryMs();
     }
 
     private static boolean isDonor(Source source) {

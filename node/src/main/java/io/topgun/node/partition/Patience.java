@@ -1,7 +1,6 @@
 package io.topgun.node.partition;
 
 import io.topgun.node.cluster.NodeId;
-import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
@@ -9,21 +8,39 @@ import java.util.function.ToLongFunction;
  * an answer waits for the link does not count.
  *
  * @param againMs after which a question is asked again where the link is free
- * @param delayMs of the link to a node, as {@link Peers#delayMs}
+ * @param recoveryMs how long a new replica waits for the live sibling that went before it had all
+ * @param delayMs of the link to a node, as {@link Peers#delay}
  */
-record Patience(long againMs, ToLongFunction<NodeId> delayMs) {
+record Patience(long againMs, long recoveryMs, ToLongFunction<NodeId> delayMs) {
     private static final int TIMES_MAX = 12;
+    private static final int DOUBLINGS_MAX = 3;
+
+    static Patience of(ReplicationSettings settings, Peers peers) {
+        return new Patience(
+                settings.askAgain().toMillis(),
+                settings.recoveryTimeout().toMillis(),
+                to -> peers.delay(to).ms());
+    }
+
+    long delayMs(Sibling sibling) {
+        return delayMs.applyAsLong(sibling.id());
+    }
 
     /** Whether a question that has had no answer for this time, or its answer, was lost. */
     boolean isLost(NodeId asked, long waitedMs) {
         return waitedMs >= againMs && waitedMs - againMs >= delayMs.applyAsLong(asked);
     }
 
-    /** Whether who waits for a link had better turn to another sibling. Not where it is his own that is narrow: all are behind then. */
-    boolean isBetterElsewhere(NodeId asked, long waitedMs, List<Sibling> siblings) {
-        return waitedMs >= TIMES_MAX * againMs
-                && siblings.stream()
-                        .anyMatch(one ->
-                                one.isLive() && !one.id().equals(asked) && delayMs.applyAsLong(one.id()) < againMs);
+    /** Whether the link to a sibling is not behind, or by less than an answer may take anyway. */
+    boolean isFree(Sibling sibling) {
+        return delayMs(sibling) < againMs;
+    }
+
+    /**
+     * Whether who waits for a link had better turn to a sibling whose link is free. That may be so only because nothing is asked there, so
+     * he waits twice as long for each time that he has turned away, or no answer might ever arrive.
+     */
+    boolean isSpent(long waitedMs, int turns) {
+        return waitedMs >= (TIMES_MAX * againMs) << Math.min(turns, DOUBLINGS_MAX);
     }
 }

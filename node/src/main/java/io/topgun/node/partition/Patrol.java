@@ -7,17 +7,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Whose turn it is to be compared with: every live sibling when one has gone or become live, and from time to time; first who asks for it. */
 final class Patrol {
     private final long everyMs;
+    private final Predicate<Sibling> isFree;
     private final Queue<Sibling> due = new ArrayDeque<>();
     private final Set<NodeId> asking = new HashSet<>();
     private List<Sibling> running = List.of();
     private List<Sibling> live = List.of();
     private long beganMs = Long.MIN_VALUE / 2;
 
-    Patrol(long everyMs) {
+    /** @param isFree whether the link to a sibling has room for what a comparison would fetch a second time */
+    Patrol(long everyMs, Predicate<Sibling> isFree) {
+        this.isFree = isFree;
         this.everyMs = everyMs;
     }
 
@@ -61,9 +65,9 @@ final class Patrol {
      */
     Optional<Sibling> next(long nowMs, boolean isQuiet) {
         if (due.isEmpty() && nowMs - beganMs >= (isQuiet ? everyMs : 2 * everyMs)) {
-            due.addAll(live);
-        }
-        if (due.size() == live.size()) {
+            live.stream().filter(isFree).forEach(due::add);
+            beganMs = nowMs;
+        } else if (due.size() == live.size()) {
             beganMs = nowMs;
         }
         return Optional.ofNullable(due.poll());

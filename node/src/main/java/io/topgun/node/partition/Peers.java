@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.node.cluster.ClusterMessage;
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -13,9 +14,9 @@ public interface Peers {
     /** Sends a command to the replica of a partition on a node, on any thread; it does not block. */
     void tell(NodeId to, int partition, PartitionReplica.Command command);
 
-    /** How long a question to a node and its answer wait for the link at present, in ms: no sooner are they to be taken for lost. */
-    default long delayMs(NodeId to) {
-        return 0;
+    /** How far behind the link to a node is: no sooner is what was sent to be taken for lost. */
+    default Delay delay(NodeId to) {
+        return Delay.NONE;
     }
 
     /** Answers who asked, on this node or another, with a message of any size; it does not block. */

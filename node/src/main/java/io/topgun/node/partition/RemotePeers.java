@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.node.cluster.ClusterMessage;
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.Links;
 import io.topgun.node.cluster.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,13 +36,8 @@ public final class RemotePeers implements Peers {
     }
 
     @Override
-    public long delayMs(NodeId to) {
-        return links.delayMs(to);
-    }
-
-    /** The greatest {@link #delayMs} of all members. */
-    public long greatestDelayMs() {
-        return links.greatestDelayMs();
+    public Delay delay(NodeId to) {
+        return links.delay(to);
     }
 
     @Override

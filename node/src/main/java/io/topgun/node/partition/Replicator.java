@@ -61,12 +61,11 @@ final class Replicator {
         this.asker = asker;
         this.self = ports.directory().view().own();
         this.shipping = new Shipping(self, ports.incarnations().of(partition), settings.tailBytesMax());
-        this.patrol = new Patrol(settings.compareEvery().toMillis());
+        this.patience = Patience.of(settings, ports.peers());
+        this.patrol = new Patrol(settings.compareEvery().toMillis(), patience::isFree);
         this.notes = new LiveNotes(self.storeId(), settings.retention());
         this.handOver = new HandOver(partition, ports);
-        this.patience = new Patience(settings.askAgain().toMillis(), ports.peers()::delayMs);
-        this.following =
-                new Following(true, false, patience, settings.recoveryTimeout().toMillis());
+        this.following = new Following(true, false, patience);
     }
 
     /** The replica has recovered; the listener is told what it is now, and whenever that changes. */
@@ -174,9 +173,12 @@ final class Replicator {
             following.stepBack();
         }
         act(following.tick(state, nowMs), state);
-        comparison
-                .filter(one -> one.isLate(nowMs, patience, siblings))
-                .ifPresent(one -> onLate(one, one.mayTryAgain(nowMs, patience), state));
+        comparison.ifPresent(one -> {
+            boolean isLost = patience.isLost(one.with().id(), one.waitedMs(nowMs));
+            if (isLost || following.isBetterElsewhere(one.with().id(), one.waitedMs(nowMs))) {
+                onLate(one, isLost && one.mayTryAgain(), state);
+            }
+        });
         if (comparison.isEmpty() && isLive()) {
             patrol.next(nowMs, state.seq() == tickSeq).ifPresent(sibling -> begin(sibling, state));
         }
@@ -188,12 +190,13 @@ final class Replicator {
     /** A patrol that has stalled gives way to who hands over. */
     private void onCompare(NodeId with, PartitionState state) {
         patrol.askedBy(with);
-        comparison
-                .filter(one -> one.isStalled(steadyMs.getAsLong()))
-                .ifPresent(one -> onLate(
-                        one,
-                        following.isComparing() || patrol.isAskedBy(one.with().id()),
-                        state));
+        comparison.ifPresent(one -> {
+            boolean isNeeded =
+                    following.isComparing() || patrol.isAskedBy(one.with().id());
+            if (one.isStalled(steadyMs.getAsLong(), isNeeded ? patience.delayMs(one.with()) : 0)) {
+                onLate(one, isNeeded, state);
+            }
+        });
         act(List.of(), state);
     }
 

@@ -82,8 +82,7 @@ final class Holders {
     private boolean brings(NodeInfo node, int partition) {
         return switch (node.replicas().of(partition)) {
             case LIVE, RETURNING -> true;
-            case ABSENT, HANDED_OVER, STORED, NEW ->
-                (!node.isLeaving() || !node.fault().isEmpty()) && had(node, partition);
+            case ABSENT, HANDED_OVER, STORED, NEW -> (!node.isLeaving() || node.isFaulty()) && had(node, partition);
         };
     }
 

@@ -3,7 +3,7 @@ package io.topgun.node.cluster;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A directory for who looks at its view only, which a test gives. */
+/** A directory for who looks at its view only, which a test gives; a listener is told the first. */
 public record GivenDirectory(Supplier<ClusterView> given) implements Directory {
     @Override
     public ClusterView view() {
@@ -12,7 +12,7 @@ public record GivenDirectory(Supplier<ClusterView> given) implements Directory {
 
     @Override
     public void listen(Consumer<ClusterView> listener) {
-        throw new AssertionError("what is tested here looks at the view only");
+        listener.accept(view());
     }
 
     @Override

@@ -177,10 +177,12 @@ class LinksTest {
                     .forEach(node -> Cluster.get(node).manager().tell(join));
             NodeId slow = NodeId.of(Cluster.get(member).selfMember().uniqueAddress());
             links.send(slow, new Note(1, "x".repeat(Link.PARCEL_BYTES_MAX)));
-            await().atMost(PATIENCE).until(() -> links.delayMs(slow) > 2_500 && links.delayMs(other()) == 0);
-            assertTrue(links.greatestDelayMs() > 2_500);
+            await().atMost(PATIENCE)
+                    .until(() -> links.delay(slow).largeMs() > 2_500
+                            && links.delay(slow).ordinaryMs() == 0);
+            await().atMost(PATIENCE).until(() -> links.delay(other()).equals(Delay.NONE));
             free.complete(null);
-            await().atMost(PATIENCE).until(() -> links.greatestDelayMs() == 0);
+            await().atMost(PATIENCE).until(() -> links.delay(slow).equals(Delay.NONE));
         } finally {
             free.complete(null);
             member.terminate();

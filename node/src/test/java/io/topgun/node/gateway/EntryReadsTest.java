@@ -24,6 +24,7 @@ import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +51,7 @@ class EntryReadsTest {
         }
 
         static Node hanging() {
-            return new Node(ReplicaState.LIVE, true, Optional.empty(), "its disk does not answer");
+            return new Node(ReplicaState.LIVE, true, Optional.empty(), NodeInfo.HANGS);
         }
 
         static Node live(Entry has) {
@@ -63,6 +64,11 @@ class EntryReadsTest {
 
         static Node silent(ReplicaState state) {
             return new Node(state, true, Optional.empty());
+        }
+
+        /** It was there before any trouble, and is a member no more. */
+        static Node lost() {
+            return new Node(ReplicaState.ABSENT, false, Optional.empty());
         }
 
         static Node gone() {
@@ -84,21 +90,19 @@ class EntryReadsTest {
     }
 
     private static Optional<List<Entry>> read(boolean isComplete, Node... nodes) throws Exception {
+        List<NodeInfo> before = new ArrayList<>();
         List<NodeInfo> infos = new ArrayList<>();
         for (int i = 0; i < nodes.length; i++) {
-            Replicas replicas = Replicas.NONE.with(Partitions.of("k"), nodes[i].state());
-            infos.add(new NodeInfo(
-                    new NodeId("n" + i, i),
-                    i,
-                    1,
-                    "",
-                    nodes[i].isReachable(),
-                    false,
-                    false,
-                    Memory.UNKNOWN,
-                    nodes[i].fault(),
-                    replicas));
+            Node node = nodes[i];
+            NodeId id = new NodeId("n" + i, i);
+            Replicas replicas = Replicas.NONE.with(Partitions.of("k"), node.state());
+            before.add(new NodeInfo(id, i, 1, "", true, false, replicas));
+            if (!node.equals(Node.lost())) {
+                infos.add(new NodeInfo(
+                        id, i, 1, "", node.isReachable(), false, false, Memory.UNKNOWN, node.fault(), replicas));
+            }
         }
+        Iterator<List<NodeInfo>> views = List.of(before, infos).iterator();
         Peers peers = new Peers() {
             @Override
             public void tell(NodeId to, int partition, PartitionReplica.Command command) {
@@ -120,7 +124,7 @@ class EntryReadsTest {
             public <M extends ClusterMessage> void reply(ActorRef<M> to, M message) {}
         };
         Directory directory =
-                new GivenDirectory(() -> new ClusterView(infos.getFirst().id(), infos, isComplete));
+                new GivenDirectory(() -> new ClusterView(infos.getFirst().id(), views.next(), isComplete));
         return new EntryReads(
                         directory,
                         peers,
@@ -163,8 +167,16 @@ class EntryReadsTest {
     void shouldDoWithoutANodeWhoseDiskHangsWhereNobodyElseIsMissing() throws Exception {
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.hanging(), Node.live(LAST)));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging()));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.live(OLD), Node.lost()));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.returning(OLD)));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.hanging(), Node.hanging()));
+    }
+
+    /** What it has with one other may have waited for minutes to reach the third. */
+    @Test
+    void shouldNotDoWithoutANodeWhoseLinksAreNarrow() throws Exception {
+        Node congested = new Node(ReplicaState.LIVE, true, Optional.empty(), NodeInfo.CONGESTED);
+        assertEquals(Optional.empty(), read(Node.live(OLD), congested, Node.live(OLD)));
     }
 
     /** It may have been away for so long that the others have forgotten its removal. */

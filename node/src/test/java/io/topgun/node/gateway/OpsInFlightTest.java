@@ -62,6 +62,11 @@ class OpsInFlightTest {
         }
 
         @Override
+        public long delayMs(Source source) {
+            return 0;
+        }
+
+        @Override
         public boolean goesOnFrom(Source source, int partition, Position earlier) {
             throw new AssertionError("operations look at no log");
         }

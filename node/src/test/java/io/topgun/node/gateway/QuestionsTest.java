@@ -16,7 +16,7 @@ class QuestionsTest {
         questions.ask(new Question(3, new Purpose.None()));
         List<Integer> periods = new ArrayList<>();
         for (int period = 1; period <= 60; period++) {
-            for (Question again : questions.giveUpOld()) {
+            for (Question again : questions.giveUpOld(partition -> 0)) {
                 periods.add(period);
                 questions.ask(again);
             }

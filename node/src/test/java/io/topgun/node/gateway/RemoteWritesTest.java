@@ -7,6 +7,7 @@ import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
@@ -14,6 +15,8 @@ import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.LocalReplicas;
+import io.topgun.node.partition.PartitionReplica;
+import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.Submission;
 import io.topgun.node.partition.Submit;
 import io.topgun.protocol.ErrorCode;
@@ -23,8 +26,10 @@ import io.topgun.protocol.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -41,16 +46,12 @@ class RemoteWritesTest {
     private final List<Sent> sent = new ArrayList<>();
     private final List<Submission> done = new ArrayList<>();
     private final Set<String> away = new HashSet<>();
+    private final Map<String, Delay> delays = new HashMap<>();
     private long nowMs;
 
     private final BehaviorTestKit<RemoteWrites.Command> writes = BehaviorTestKit.create(RemoteWrites.create(
             new GridSettings(Duration.ofMillis(TIMEOUT_MS), 10, Duration.ofSeconds(5)),
-            new RemoteWrites.Ports(
-                    new Fixed(),
-                    new LocalReplicas(),
-                    (to, partition, command) -> sent.add(new Sent(to, (Submit) command)),
-                    () -> true,
-                    () -> nowMs)));
+            new RemoteWrites.Ports(new Fixed(), new LocalReplicas(), new Links(), () -> true, () -> nowMs)));
 
     /** Two others have the partition live, one catches up, one does not have it. */
     private ClusterView view() {
@@ -70,6 +71,18 @@ class RemoteWritesTest {
             case "new" -> Replicas.NONE.with(PARTITION, ReplicaState.NEW);
             default -> Replicas.NONE;
         };
+    }
+
+    private final class Links implements Peers {
+        @Override
+        public void tell(NodeId to, int partition, PartitionReplica.Command command) {
+            sent.add(new Sent(to, (Submit) command));
+        }
+
+        @Override
+        public Delay delay(NodeId to) {
+            return delays.getOrDefault(to.address(), Delay.NONE);
+        }
     }
 
     private final class Fixed implements Directory {
@@ -120,6 +133,17 @@ class RemoteWritesTest {
         assertEquals(Level.PERSISTED, done.getFirst().level());
         assertEquals(List.of(ErrorCode.STALE), codes());
         assertEquals(1, sent.size());
+    }
+
+    @Test
+    void shouldPutNothingOnALinkThatWouldKeepItUntilItIsGivenUp() {
+        List.of("live1", "live2", "new").forEach(node -> delays.put(node, new Delay(6 * TIMEOUT_MS, 0)));
+        send(1);
+        tick(TIMEOUT_MS);
+        assertEquals(List.of(), to());
+        delays.put("live2", new Delay(0, 60 * TIMEOUT_MS));
+        tick(1);
+        assertEquals(List.of("live2"), to());
     }
 
     @Test

@@ -43,6 +43,7 @@ final class SessionPeer {
     record Asked(Source source, int partition, PartitionReplica.Command question) {}
 
     final List<Asked> asked = new ArrayList<>();
+    long delayMs;
     final List<Apply> submitted = new ArrayList<>();
     final Session session;
     long nowMs = 1_000;
@@ -207,6 +208,11 @@ final class SessionPeer {
         @Override
         public void ask(Source source, int partition, PartitionReplica.Command question) {
             asked.add(new Asked(source, partition, question));
+        }
+
+        @Override
+        public long delayMs(Source source) {
+            return delayMs;
         }
 
         @Override

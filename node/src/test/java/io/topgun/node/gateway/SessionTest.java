@@ -325,7 +325,9 @@ class SessionTest {
         peer.subscribed(1, "m");
         fetch(1, "m", 0, List.of());
         peer.session.askAgain();
-        assertEquals(1, peer.asked.size());
+        peer.delayMs = Questions.PERIOD.toMillis();
+        peer.session.askAgain();
+        assertEquals(1, peer.asked.size(), "what it waits for the link does not count");
         peer.session.askAgain();
         assertEquals(2, peer.asked.size());
         for (SessionPeer.Asked asked : peer.asked) {

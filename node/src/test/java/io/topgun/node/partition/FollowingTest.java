@@ -22,8 +22,8 @@ class FollowingTest {
 
     private final PartitionState state = Histories.state();
     private final Map<NodeId, Long> delaysMs = new HashMap<>();
-    private final Patience patience = new Patience(AGAIN_MS, node -> delaysMs.getOrDefault(node, 0L));
-    private Following following = new Following(true, false, patience, RECOVERY_MS);
+    private final Patience patience = new Patience(AGAIN_MS, RECOVERY_MS, node -> delaysMs.getOrDefault(node, 0L));
+    private Following following = new Following(true, false, patience);
 
     private static Sibling sibling(NodeId id, ReplicaState state) {
         return new Sibling(id, id.address().charAt(0), 1, state, true);
@@ -42,7 +42,7 @@ class FollowingTest {
         for (NodeId one : known) {
             state.logs().reached(position(one, 3));
         }
-        following = new Following(false, true, patience, RECOVERY_MS);
+        following = new Following(false, true, patience);
     }
 
     private static Replication.Shipment shipment(NodeId who, LogPosition from, boolean isGood) {
@@ -67,6 +67,9 @@ class FollowingTest {
         delaysMs.remove(B);
         assertEquals(List.of(), following.tick(state, 59_999));
         assertEquals(List.of(new Follow(B, LogPosition.START, true)), following.tick(state, 60_000));
+        delaysMs.putAll(Map.of(A, 0L, B, 600_000L));
+        assertEquals(List.of(), following.tick(state, 179_999));
+        assertEquals(List.of(new Follow(A, LogPosition.START, true)), following.tick(state, 180_000));
     }
 
     @Test
@@ -99,7 +102,7 @@ class FollowingTest {
     @Test
     void shouldWaitForOthersThatReturnWhenItHasNeverCaughtUp() {
         returnWith(A);
-        following = new Following(true, true, patience, RECOVERY_MS);
+        following = new Following(true, true, patience);
         siblings(sibling(A, ReplicaState.RETURNING), sibling(B, ReplicaState.STORED));
         assertEquals(ReplicaState.NEW, following.own());
         siblings(sibling(B, ReplicaState.NEW));

@@ -13,7 +13,7 @@ class PatrolTest {
     private static final Sibling A = sibling("pekko://a", ReplicaState.LIVE);
     private static final Sibling B = sibling("pekko://b", ReplicaState.LIVE);
 
-    private final Patrol patrol = new Patrol(30);
+    private final Patrol patrol = new Patrol(30, sibling -> true);
 
     private static Sibling sibling(String address, ReplicaState state) {
         return new Sibling(new NodeId(address, 1), 1, 1, state, true);

@@ -4,6 +4,7 @@ import io.topgun.crdt.Cell;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.GivenDirectory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToLongBiFunction;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
 /** The replicas of one partition on some nodes, their disks, and the network between them, in steps that a test chooses. */
@@ -44,8 +46,8 @@ final class SimulatedReplicas {
 
     private long uids;
     private long stores;
-    /** How far behind all links are said to be. */
-    long delayMs;
+    /** How far behind the link between two nodes is said to be. */
+    ToLongBiFunction<NodeId, NodeId> delayMs = (from, to) -> 0;
 
     long shippedBytes;
     long comparedMessages;
@@ -223,8 +225,8 @@ final class SimulatedReplicas {
                         }
 
                         @Override
-                        public long delayMs(NodeId to) {
-                            return delayMs;
+                        public Delay delay(NodeId to) {
+                            return new Delay(0, delayMs.applyAsLong(id(), to));
                         }
                     },
                     Level.PERSISTED,

@@ -1,0 +1,21 @@
+package io.topgun.node.cluster;
+
+/**
+ * How long a question to another node and its answer wait for the link at present. What has a probe behind it that
+ * is not late yet counts as none, so it may be two seconds more.
+ *
+ * @param ordinaryMs on the lane of operations, changes for clients and the news of the cluster
+ * @param largeMs on that of large messages
+ */
+public record Delay(long ordinaryMs, long largeMs) {
+    /** One connection may carry nothing for a quarter of an hour while the others are sound: what was lost on these is asked for sooner. */
+    public static final long MS_MAX = 600_000;
+
+    /** Of a link that is free. */
+    public static final Delay NONE = new Delay(0, 0);
+
+    /** For an answer of any size. */
+    public long ms() {
+        return Math.max(ordinaryMs, largeMs);
+    }
+}
