@@ -18,10 +18,22 @@ public final class NodeHttp {
 
     /** What the node with this {@code /sync} answers with 200 in time. */
     public static Optional<String> get(URI sync, String path) throws InterruptedException {
+        return ask("GET", sync, path);
+    }
+
+    /** The same of a POST without a body. */
+    public static Optional<String> post(URI sync, String path) throws InterruptedException {
+        return ask("POST", sync, path);
+    }
+
+    private static Optional<String> ask(String method, URI sync, String path) throws InterruptedException {
         URI address = URI.create("http://" + sync.getAuthority() + path);
         try {
             HttpResponse<String> answer = HTTP.send(
-                    HttpRequest.newBuilder(address).timeout(ANSWER_WITHIN).build(),
+                    HttpRequest.newBuilder(address)
+                            .method(method, HttpRequest.BodyPublishers.noBody())
+                            .timeout(ANSWER_WITHIN)
+                            .build(),
                     HttpResponse.BodyHandlers.ofString());
             return answer.statusCode() == 200 ? Optional.of(answer.body()) : Optional.empty();
         } catch (IOException e) {

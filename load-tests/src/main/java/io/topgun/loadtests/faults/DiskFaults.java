@@ -2,6 +2,7 @@ package io.topgun.loadtests.faults;
 
 import static io.topgun.loadtests.faults.Operator.hold;
 
+import io.topgun.loadtests.NodeHttp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,9 @@ final class DiskFaults {
     private static final int DAMAGED_MS = 20_000;
     /** RocksDB would look after 5 s whether there is room again. */
     private static final int ROOM_MS = 7_000;
+
+    private static final int FETCHED_KEYS = 20;
+    private static final int MISSED_MAX = 5;
 
     private final Grid grid;
     private final Clients clients;
@@ -89,18 +93,38 @@ final class DiskFaults {
         }
     }
 
-    void hang(Victim node) throws IOException, InterruptedException {
-        delaySyncs(node, DELAYED_MS);
+    void hang(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        delaySyncs(node, DELAYED_MS, () -> {
+            hold(DELAYED_MS / 2);
+            if (grid.others(node).size() >= 2 && step.churn() == Schedule.Churn.NONE) {
+                clients.require(fetches(grid.others(node).getFirst()), "Entries are not fetched while a disk hangs");
+            }
+            hold(DELAYED_MS / 2);
+        });
+    }
+
+    /** Whether it gives entries that are written to, with few tries in vain. */
+    private static boolean fetches(Victim node) throws InterruptedException {
+        int missed = 0;
+        for (int key = 0; key < FETCHED_KEYS && missed < MISSED_MAX; ) {
+            if (NodeHttp.post(node.sync(), "/entry?map=" + Workload.MAPS.getFirst() + "&key=key/" + key)
+                    .isPresent()) {
+                key++;
+            } else {
+                missed++;
+            }
+        }
+        return missed < MISSED_MAX;
     }
 
     void slow(Victim node) throws IOException, InterruptedException {
-        delaySyncs(node, SLOW_MS);
+        delaySyncs(node, SLOW_MS, () -> hold(DELAYED_MS));
     }
 
-    private void delaySyncs(Victim node, int ms) throws IOException, InterruptedException {
+    private void delaySyncs(Victim node, int ms, Victim.Meanwhile meanwhile) throws IOException, InterruptedException {
         BadSyncs waiting = BadSyncs.waiting(node.pid(), ms);
         try {
-            hold(DELAYED_MS);
+            meanwhile.run();
         } finally {
             waiting.end();
         }

@@ -150,7 +150,7 @@ final class Making {
             case CLOCK_BEHIND -> jump(node, -CLOCK_JUMP_SECONDS, step);
             case DISK_FULL -> disks.fill(node, step);
             case SYNC_ERROR -> disks.failSyncs(node, step);
-            case DISK_HANGS -> disks.hang(node);
+            case DISK_HANGS -> disks.hang(node, step);
             case DISK_SLOW -> disks.slow(node);
             case ROT -> disks.rot(node, step);
             case HALVES -> halve(step.holdMs());
