@@ -63,7 +63,11 @@ async function connect(onMessages) {
       onMessages(messages, data.byteLength, send);
     });
   });
-  const [minVersion, maxVersion, token] = [PROTOCOL_VERSION, PROTOCOL_VERSION, values.token ?? null];
+  const [minVersion, maxVersion, token] = [
+    PROTOCOL_VERSION,
+    PROTOCOL_VERSION,
+    values.token ?? null,
+  ];
   const clockMs = Date.now();
   send([{ type: 'HELLO', minVersion, maxVersion, writer, token, clockMs, agent: 'bench' }]);
   await welcomed;
