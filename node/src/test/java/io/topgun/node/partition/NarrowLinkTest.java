@@ -18,6 +18,7 @@ class NarrowLinkTest {
     @BeforeEach
     void start() {
         replicas.machines.forEach(SimulatedReplicas.Machine::start);
+        writer.write("before", value(4, 1));
         replicas.settle();
         replicas.deliverAll();
     }
