@@ -11,7 +11,8 @@ const LATEST_MS = 2_000;
 const FILLING_LATEST_MS = 10_000;
 /**
  * A change has its whole slice written again, a 271st of the map: while changes keep coming to a large one,
- * saves are so far apart that no more than this is written, unless they would be over a minute apart.
+ * saves are so far apart that no more than this is written, unless they would be over a minute apart or
+ * something was written here.
  */
 const BYTES_PER_MS = 100;
 const REST_MAX_MS = 60_000;

@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * Whether a node's own network is too narrow for what it has to carry, though heartbeats pass: a card that has fallen back to a lower
- * speed, say. A link that is behind does not tell which end is to blame, so it is where those to most other nodes are.
+ * speed, say. A link that is behind does not tell which end is to blame, so it is where those to most other nodes are, and to two at least.
  */
 final class Congestion {
     private static final long BEHIND_MS = 5_000;
@@ -40,7 +40,7 @@ final class Congestion {
         // Links to who copies are behind for that reason, and no client could go there.
         List<NodeInfo> serving = others.stream().filter(Congestion::isServing).toList();
         boolean wasSo = finding != Finding.NONE;
-        boolean areMost = areMostBehind(wasSo ? others : serving, delays);
+        boolean areMost = areMostBehind(serving, delays) || (wasSo && areMostBehind(others, delays));
         looks = areMost == wasSo ? 0 : looks + 1;
         if (looks == (wasSo ? LOOKS_TO_END : LOOKS_TO_BEGIN)) {
             looks = 0;

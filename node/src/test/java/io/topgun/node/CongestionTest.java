@@ -88,6 +88,12 @@ class CongestionTest {
     }
 
     @Test
+    void shouldNotEndForFreeLinksToNodesThatDidNotCountWhenItBegan() {
+        Other copiesElsewhere = new Other(0, true, "", ReplicaState.NEW);
+        assertEquals(CONGESTED_ALONE, after(60, BEHIND, BEHIND, copiesElsewhere, copiesElsewhere));
+    }
+
+    @Test
     void shouldTakeClientsAgainWhenNobodyElseIsSoundAndWaitForNewsAnew() {
         assertEquals(CONGESTED_ALONE, after(60, BEHIND, BEHIND));
         assertEquals(CONGESTED, after(1, THE_SAME, THE_SAME));

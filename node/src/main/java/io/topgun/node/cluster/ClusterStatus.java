@@ -59,7 +59,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
                     .append(node.isFull() ? "memory full, " : "")
                     .append(replicasInWords(node))
                     .append(room.capacity(node) < Partitions.COUNT ? ", memory for " + room.capacity(node) : "")
-                    .append(node.fault().isEmpty() ? "" : "; takes no writes: " + node.fault())
+                    .append(node.fault().isEmpty() ? "" : "; " + node.trouble())
                     .append('\n');
         }
         List<Integer> none = withoutReplica();

@@ -100,7 +100,7 @@ public final class DistributedDirectory implements Directory {
         }
     }
 
-    /** Tells the cluster why this node takes no writes; nothing if it does. */
+    /** Tells the cluster its {@link NodeInfo#fault}. */
     public void fault(String why) {
         change(self -> self.fault(why));
     }

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
  * The way to one other node: what gathers while it sends goes out together, since a remote message costs as much for one of ours as for
  * a hundred.
  *
- * <p>It is not bounded: who sends here waits for answers before he sends much more, and for as much longer as it is {@linkplain Delays behind}. What is too large for one remote message goes in parts
- * and on the lane of large ones, so that it holds up no acknowledgement.
+ * <p>It is not bounded: who sends here waits for answers before he sends much more, and for as much longer as it is
+ * {@linkplain Delay behind}. What is too large for one remote message goes in parts and on the lane of large ones, so that it
+ * holds up no acknowledgement.
  */
 final class Link implements Runnable {
     /** Well within what a remote message may have by default, {@code maximum-frame-size} of 256 KiB. */

@@ -62,7 +62,7 @@ final class MemberNews {
     }
 
     private static String noWrites(NodeInfo node) {
-        return node.fault().isEmpty() ? "" : ", takes no writes: " + node.fault();
+        return node.fault().isEmpty() ? "" : ", " + node.trouble();
     }
 
     private static List<String> changes(String who, NodeInfo before, NodeInfo now) {
@@ -71,7 +71,8 @@ final class MemberNews {
             news.add(who + (now.isReachable() ? " answers again" : " does not answer"));
         }
         if (!now.fault().equals(before.fault())) {
-            news.add(who + (now.fault().isEmpty() ? " takes writes again" : " takes no writes: " + now.fault()));
+            String over = before.isFaulty() ? "takes writes again" : "is avoided no longer";
+            news.add(who + " " + (now.fault().isEmpty() ? over : now.trouble()));
         }
         if (now.isLeaving() && !before.isLeaving()) {
             news.add(who + " is about to leave");

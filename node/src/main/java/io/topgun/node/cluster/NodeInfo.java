@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param isReachable whether this node's failure detector reaches it
  * @param isLeaving whether it hands over: others are to be preferred
  * @param isFull whether its memory has no room for more entries
- * @param fault why it takes no writes, in words; empty while it does
+ * @param fault why it takes no writes or is to be avoided, in words; empty while nothing is wrong
  */
 public record NodeInfo(
         NodeId id,
@@ -25,7 +25,7 @@ public record NodeInfo(
         String fault,
         Replicas replicas) {
 
-    /** The fault of a node that may not answer for what is on its disk. */
+    /** The fault of a node that may not answer for what is on its disk. Nodes know both by their words, also those of another version. */
     public static final String HANGS = "the disk does not answer in time";
     /** That of a node which others are to go around, and which takes writes where nobody else does. */
     public static final String CONGESTED = "the links to the other nodes are too narrow";
@@ -49,6 +49,11 @@ public record NodeInfo(
     /** Whether something is wrong with its disk or its clock. */
     public boolean isFaulty() {
         return !fault.isEmpty() && !fault.equals(CONGESTED);
+    }
+
+    /** What its fault means and what that is, as {@code takes no writes: the disk ...}. */
+    String trouble() {
+        return (isFaulty() ? "takes no writes: " : "is avoided: ") + fault;
     }
 
     /** The same with other replicas. */

@@ -48,7 +48,7 @@ public final class EntryReads {
     private final Answers answers;
     private final Duration patience;
     private final LongSupplier frontierMs;
-    /** Those that there were when no disk hung last; none before that was seen. */
+    /** All that there have been since no disk hung; none before that was seen. */
     private volatile Set<NodeId> members = Set.of();
 
     /**
@@ -69,6 +69,10 @@ public final class EntryReads {
     private void seen(ClusterView view) {
         if (view.isComplete() && view.nodes().stream().noneMatch(EntryReads::hangs)) {
             members = members(view);
+        } else if (!members.isEmpty()) {
+            Set<NodeId> all = new HashSet<>(members);
+            all.addAll(members(view));
+            members = all;
         }
     }
 

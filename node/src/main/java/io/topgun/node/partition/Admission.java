@@ -199,12 +199,12 @@ final class Admission {
 
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing
     private Optional<Rejection> decide(Op op, long stampMsMax, Allowed allowed, Pending entry) {
-        if (mergedBytes > MERGED_BYTES_MAX && entry.isLarge(op.key())) {
-            return rejection(op, ErrorCode.OVERLOADED, "too many changes of large entries at once");
-        }
         Cell state = entry.state;
         if (!allowed.isToChange(op, state)) { // first, or another reason would tell what is there
             return rejection(op, ErrorCode.FORBIDDEN, "no right to write this entry");
+        }
+        if (mergedBytes > MERGED_BYTES_MAX && entry.isLarge(op.key())) {
+            return rejection(op, ErrorCode.OVERLOADED, "too many changes of large entries at once");
         }
         Optional<CellKind> kind =
                 Optional.ofNullable(state != null ? state : entry.delta).map(Cell::kind);

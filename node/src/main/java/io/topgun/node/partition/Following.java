@@ -342,13 +342,14 @@ final class Following {
     }
 
     /**
-     * A live sibling to read from: one that answers, and rather the one whose log was heard last. Of the others' logs more was passed
+     * A live sibling to read from: one that answers, soon, and rather the one whose log was heard last. Of the others' logs more was passed
      * without a word, as it came from elsewhere, and would be read again. One that has refused comes last, or first where its frontier has passed.
      */
     private Optional<Source> donor(PartitionState state) {
         return sources.values().stream()
                 .filter(source -> source.sibling.isLive())
                 .min(Comparator.comparingInt((Source source) -> source.failures)
+                        .thenComparing(source -> !patience.isFree(source.sibling))
                         .thenComparing(source -> isBehindFrontier == (source.phase == Phase.WAITING))
                         .thenComparingInt(source -> state.logs().place(source.sibling.storeId())));
     }

@@ -38,7 +38,7 @@ record Patience(long againMs, long recoveryMs, ToLongFunction<NodeId> delayMs) {
 
     /**
      * Whether who waits for a link had better turn to a sibling whose link is free. That may be so only because nothing is asked there, so
-     * he waits twice as long for each time that he has turned away, or no answer might ever arrive.
+     * he waits twice as long for each of the first three times that he has given one up, or no answer might ever arrive.
      */
     boolean isSpent(long waitedMs, int turns) {
         return waitedMs >= (TIMES_MAX * againMs) << Math.min(turns, DOUBLINGS_MAX);

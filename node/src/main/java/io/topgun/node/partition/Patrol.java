@@ -9,7 +9,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Whose turn it is to be compared with: every live sibling when one has gone or become live, and from time to time; first who asks for it. */
+/**
+ * Whose turn it is to be compared with: every live sibling when one has gone or become live, and from time to time those whose links are
+ * free; first who asks for it.
+ */
 final class Patrol {
     private final long everyMs;
     private final Predicate<Sibling> isFree;
