@@ -1,12 +1,12 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.clock.NodeClock;
 import io.topgun.node.vitals.Vitals;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Identify;
@@ -72,7 +72,7 @@ public final class Links {
                         lanes.put(new Delays.Lane(member.address().toString(), gate), echo));
             }
         }
-        long nowMs = nowMs();
+        long nowMs = NodeClock.awakeMs();
         delays.probing(lanes.keySet(), nowMs);
         lanes.forEach((lane, echo) -> Adapter.toClassic(resolver.resolveActorRef(lane.path()))
                 .tell(new Identify(nowMs), Adapter.toClassic(echo)));
@@ -89,14 +89,10 @@ public final class Links {
 
     /** How far behind the link to a member is. */
     public Delay delay(NodeId to) {
-        long nowMs = nowMs();
+        long nowMs = NodeClock.awakeMs();
         return new Delay(
                 delays.ms(new Delays.Lane(to.address(), GATE), nowMs),
                 delays.ms(new Delays.Lane(to.address(), LARGE_GATE), nowMs));
-    }
-
-    private static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** Sends a message to a node. */
