@@ -112,7 +112,10 @@ final class Troubles {
         told = trouble.kind();
         if (told == Kind.BROKEN_DISK) {
             // What it has is made anew elsewhere; until it is started again others do not count on it.
-            LOG.error("This node takes no writes: {}. Make room, then start it again", trouble.why());
+            LOG.error(
+                    "This node takes no writes: {}. If its disk is full, make room, then start it again. Else it may not start"
+                            + " again: first try to export what no other node has",
+                    trouble.why());
             directory.leave();
         }
         directory.fault(trouble.why());

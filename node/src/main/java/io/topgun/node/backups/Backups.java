@@ -82,7 +82,8 @@ public final class Backups {
         } catch (IOException | UncheckedIOException e) {
             return new Backup.Failed(e.toString());
         } catch (RocksStoreException e) {
-            return new Backup.Failed(String.valueOf(e.getMessage()));
+            Throwable cause = e.getCause();
+            return new Backup.Failed(e.getMessage() + (cause == null ? "" : ": " + cause.getMessage()));
         } finally {
             turn.release();
         }

@@ -217,7 +217,7 @@ final class Database implements AutoCloseable {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(dir.toString());
         } catch (RocksDBException e) {
-            throw new RocksStoreException(Reason.IO, "the store was not copied: " + e.getMessage(), e);
+            throw new RocksStoreException(Reason.IO, "the store was not copied", e);
         }
     }
 

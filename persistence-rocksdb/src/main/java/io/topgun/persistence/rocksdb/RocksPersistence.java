@@ -98,11 +98,11 @@ public final class RocksPersistence implements Extension {
     }
 
     /**
-     * Copies the store while it is in use, all that was confirmed before the call and maybe more. Where both are on one file system it takes a
-     * moment and no space at first. It waits for the disk: not for the thread of an actor.
+     * Copies the store while it is in use, all that was confirmed before the call and maybe more. Where both are on one file system it takes
+     * no space at first. It reads all tables once: not for the thread of an actor.
      *
      * @param dir made if it is missing; whoever opens the copy has another store, with an id of its own
-     * @throws RocksStoreException if there is no whole copy; one that takes no writes any more gives none
+     * @throws RocksStoreException if there is no whole copy; one that takes no writes any more gives none, and one that is found damaged takes none from then on
      */
     public void copyTo(Path dir) {
         store.copyTo(dir);

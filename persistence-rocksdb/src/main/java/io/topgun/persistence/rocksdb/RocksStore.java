@@ -82,14 +82,14 @@ final class RocksStore implements AutoCloseable {
             }
         } catch (RocksDBException | IOException e) {
             throw new RocksStoreException(
-                    isCorruption(e) ? Reason.CORRUPT : Reason.IO, "cannot open the store in " + dir, e);
+                    is(Status.Code.Corruption, e) ? Reason.CORRUPT : Reason.IO, "cannot open the store in " + dir, e);
         }
     }
 
-    private static boolean isCorruption(Exception e) {
+    private static boolean is(Status.Code code, Exception e) {
         return e instanceof RocksDBException failure
                 && failure.getStatus() != null
-                && failure.getStatus().getCode() == Status.Code.Corruption;
+                && failure.getStatus().getCode() == code;
     }
 
     private static RocksStore openLocked(Opening opening, StoreLock lock) throws RocksDBException, IOException {
@@ -174,15 +174,18 @@ final class RocksStore implements AutoCloseable {
             return read.from(reader);
         } catch (RocksDBException e) {
             RocksStoreException failed = new RocksStoreException(Reason.IO, "a read failed", e);
-            // What is damaged stays so, and somebody has to know: who has a copy elsewhere goes on there.
-            if (isCorruption(e)) committer.fail(failed);
+            // What is damaged or cannot be read stays so: who has a copy elsewhere has to know, and go on there.
+            if (is(Status.Code.Corruption, e) || is(Status.Code.IOError, e)) committer.fail(failed);
             throw failed;
         } finally {
             open.readLock().unlock();
         }
     }
 
-    /** Copies what is committed, on the caller's thread, to a directory for a store of its own. */
+    /**
+     * Copies what is committed, on the caller's thread, to a directory for a store of its own. Reads all tables for their checksums: nothing
+     * else may for months, and each copy would share the damage.
+     */
     void copyTo(Path copy) {
         lookForBackgroundError();
         health().failure().ifPresent(why -> {
@@ -193,10 +196,11 @@ final class RocksStore implements AutoCloseable {
                 new HighWaterMark(Files.createFile(Files.createDirectories(copy).resolve(RESTORED)))) {
             mark.reset(committed);
         } catch (IOException e) {
-            throw new RocksStoreException(Reason.IO, "cannot write to " + copy + ": " + e, e);
+            throw new RocksStoreException(Reason.IO, "cannot write to " + copy, e);
         }
         read(reader -> {
             database.copyTo(copy.resolve("db"));
+            database.db().verifyChecksum();
             return copy;
         });
     }

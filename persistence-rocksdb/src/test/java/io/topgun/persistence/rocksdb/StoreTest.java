@@ -32,6 +32,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 class StoreTest {
     @TempDir
@@ -329,6 +330,37 @@ class StoreTest {
 
     @Test
     void shouldGoReadOnlyWhenARowIsDamaged() throws IOException {
+        writeDamagedRow();
+        try (TestStore store = new TestStore(dir)) {
+            assertReason(Reason.IO, () -> store.texts("p"));
+            assertFails(Reason.READ_ONLY, store.append("q", 1, "a"));
+        }
+    }
+
+    @Test
+    void shouldGiveNoCopyWhenARowIsDamagedThatNobodyHasRead(@TempDir Path copy) throws IOException {
+        writeDamagedRow();
+        try (TestStore store = new TestStore(dir)) {
+            await(store.append("q", 1, "a"));
+            assertReason(Reason.IO, () -> store.store().copyTo(copy));
+            assertFails(Reason.READ_ONLY, store.append("q", 2, "b"));
+        }
+    }
+
+    @Test
+    void shouldGoReadOnlyWhenTheDiskCannotBeRead() {
+        try (TestStore store = new TestStore(dir)) {
+            Status badSector = new Status(Status.Code.IOError, Status.SubCode.None, "Input/output error");
+            assertReason(
+                    Reason.IO,
+                    () -> store.store().read(reader -> {
+                        throw new RocksDBException(badSector);
+                    }));
+            assertFails(Reason.READ_ONLY, store.append("q", 1, "a"));
+        }
+    }
+
+    private void writeDamagedRow() throws IOException {
         String text = "0123456789abcdefghijklmnopqrstuvwxyz";
         try (TestStore store = new TestStore(dir)) {
             await(store.append("p", 1, text));
@@ -340,10 +372,6 @@ class StoreTest {
                 Files.writeString(
                         table, bytes.replace(text, text.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
             }
-        }
-        try (TestStore store = new TestStore(dir)) {
-            assertReason(Reason.IO, () -> store.texts("p"));
-            assertFails(Reason.READ_ONLY, store.append("q", 1, "a"));
         }
     }
 
