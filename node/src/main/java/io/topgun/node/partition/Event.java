@@ -79,6 +79,15 @@ public sealed interface Event {
      * more; and a restart knows for how long it was away.
      *
      * @param originMs see {@link PartitionState#originMs}
+     * @param parted stores that it has lived without: how far it had their logs is forgotten
      */
-    record Live(long ms, long originMs) implements Note {}
+    record Live(long ms, long originMs, List<Long> parted) implements Note {
+        public Live {
+            parted = List.copyOf(parted);
+        }
+
+        Live(long ms, long originMs) {
+            this(ms, originMs, List.of());
+        }
+    }
 }

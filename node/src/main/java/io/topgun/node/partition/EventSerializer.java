@@ -70,12 +70,14 @@ public final class EventSerializer extends SerializerWithStringManifest {
             case Event.HandedOver handedOver ->
                 ByteBuffer.allocate(Long.BYTES).putLong(handedOver.storeId()).array();
             case Event.Copying copying -> new byte[] {1};
-            case Event.Live live ->
-                ByteBuffer.allocate(1 + 2 * Long.BYTES)
+            case Event.Live live -> {
+                ByteBuffer bytes = ByteBuffer.allocate(1 + (2 + live.parted().size()) * Long.BYTES)
                         .put((byte) 0)
                         .putLong(live.ms())
-                        .putLong(live.originMs())
-                        .array();
+                        .putLong(live.originMs());
+                live.parted().forEach(bytes::putLong);
+                yield bytes.array();
+            }
         };
     }
 
@@ -113,7 +115,12 @@ public final class EventSerializer extends SerializerWithStringManifest {
             return new Event.Copying();
         }
         long ms = bytes.hasRemaining() ? bytes.getLong() : 0; // earlier forms end sooner
-        return new Event.Live(ms, bytes.hasRemaining() ? bytes.getLong() : 0);
+        long originMs = bytes.hasRemaining() ? bytes.getLong() : 0;
+        List<Long> parted = new ArrayList<>(0);
+        while (bytes.hasRemaining()) {
+            parted.add(bytes.getLong());
+        }
+        return new Event.Live(ms, originMs, parted);
     }
 
     private static Event.Shipped shipped(ByteBuffer bytes) {

@@ -29,11 +29,9 @@ final class Following {
 
     private final Patience patience;
     private final Map<NodeId, Source> sources = new LinkedHashMap<>();
-    private List<Sibling> siblings = List.of();
-    /** Who has not told yet what it has may be the one to read from. */
-    private boolean areAllKnown;
-    /** When there was a live sibling last. */
-    private long liveSeenMs = NEVER;
+    private final Precedence precedence;
+    /** What it would be live with if it had nobody to read from. */
+    private Recovered recovered;
 
     private boolean isBehindFrontier;
     /** Live siblings for which it has stepped back. */
@@ -79,24 +77,22 @@ final class Following {
         }
     }
 
-    /**
-     * Of a replica that has just recovered.
-     *
-     * @param isNew whether it began with nothing, and has not caught up with anybody since
-     * @param hadState whether it has something all the same
-     */
-    Following(boolean isNew, boolean hadState, Patience patience) {
-        this.own = isNew ? ReplicaState.NEW : ReplicaState.RETURNING;
-        this.hadState = hadState;
+    /** Of a replica that has just recovered. */
+    Following(Recovered recovered, Patience patience) {
+        this(recovered, patience, new Precedence(patience));
+    }
+
+    private Following(Recovered recovered, Patience patience, Precedence precedence) {
+        this.recovered = recovered;
+        this.own = recovered.state();
+        this.hadState = recovered != Recovered.NOTHING;
         this.patience = patience;
+        this.precedence = precedence;
     }
 
     /** Of the same replica once it has recovered anew, as its journal had failed: who was live may have gone meanwhile. */
-    Following again(boolean isNew, boolean hadState) {
-        Following next = new Following(isNew, hadState, patience);
-        next.siblings = siblings;
-        next.liveSeenMs = liveSeenMs;
-        return next;
+    Following again(Recovered now) {
+        return new Following(now, patience, precedence);
     }
 
     /** What the replica is. */
@@ -136,6 +132,7 @@ final class Following {
         for (Source source : sources.values()) {
             if (source.sibling.isLive() && reliedOn.add(source.sibling.id())) {
                 own = ReplicaState.RETURNING;
+                recovered = Recovered.COPY;
             }
         }
     }
@@ -167,14 +164,10 @@ final class Following {
      * @param areAll whether nobody is missing who may be one
      */
     List<Ask> siblings(List<Sibling> now, boolean areAll, PartitionState state, long nowMs) {
-        if (siblings.stream().anyMatch(sibling -> sibling.state() == ReplicaState.LIVE)) {
-            liveSeenMs = nowMs;
-        }
-        siblings = List.copyOf(now);
-        areAllKnown = areAll;
+        precedence.siblings(now, areAll, nowMs);
         Map<NodeId, Source> before = new LinkedHashMap<>(sources);
         sources.clear();
-        for (Sibling sibling : siblings) {
+        for (Sibling sibling : now) {
             if (sibling.isRunning()) {
                 sources.put(sibling.id(), source(sibling, Optional.ofNullable(before.get(sibling.id()))));
             }
@@ -310,7 +303,7 @@ final class Following {
     }
 
     private List<Ask> plan(PartitionState state, long nowMs) {
-        if (own != ReplicaState.LIVE && hasNobodyToReadFrom() && !isToReturn(nowMs)) {
+        if (own != ReplicaState.LIVE && precedence.isFirst(recovered, nowMs)) {
             own = ReplicaState.LIVE;
             isBehindFrontier = false; // nobody is left who knows better
         }
@@ -321,20 +314,6 @@ final class Following {
             donor(state).flatMap(source -> begin(source, state, nowMs)).ifPresent(asks::add);
         }
         return asks;
-    }
-
-    private boolean hasNobodyToReadFrom() {
-        return areAllKnown
-                && siblings.stream().noneMatch(sibling -> switch (sibling.state()) {
-                    case LIVE -> true;
-                    case HANDED_OVER, STORED, RETURNING -> own == ReplicaState.NEW;
-                    case NEW, ABSENT -> false;
-                });
-    }
-
-    /** Whether who went had more than a new replica has by now, and may be back with it. */
-    private boolean isToReturn(long nowMs) {
-        return own == ReplicaState.NEW && nowMs - liveSeenMs < patience.recoveryMs();
     }
 
     private static boolean isDonor(Source source) {

@@ -14,12 +14,16 @@ final class LiveNotes {
     /** Whether it has looked since it is live. */
     private boolean hasLooked;
 
+    private long lookedMs;
+    /** Since when it has looked without a long pause. */
+    private long awakeSinceMs;
+
     private long notedOriginMs;
 
     /** @param retention how long what was removed is remembered */
     LiveNotes(long storeId, Duration retention) {
         this.storeId = storeId;
-        this.everyMs = retention.toMillis() / 10;
+        this.everyMs = Math.max(1, retention.toMillis() / 10);
     }
 
     /** It has recovered at this time, which is its origin unless it is known to have been live. */
@@ -41,13 +45,19 @@ final class LiveNotes {
     }
 
     /** What it notes at this time, by a clock that is trusted or not. */
-    List<Event> at(long nowMs, boolean isClockTrusted, PartitionState state) {
+    List<Event> at(long nowMs, boolean isClockTrusted, List<Sibling> siblings, PartitionState state) {
         if (!isLive || state.isBlank()) {
             return List.of();
         }
         long sinceMs = nowMs - state.liveMs();
         // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
         boolean isLate = hasLooked && sinceMs > 2 * everyMs;
+        awakeSinceMs = nowMs - lookedMs > everyMs || !isClockTrusted ? nowMs : awakeSinceMs;
+        lookedMs = nowMs;
+        if (isLate && nowMs - awakeSinceMs >= everyMs) {
+            state.originIs(nowMs); // it has heard nothing of the kind: as if it had been started when it woke
+            isLate = false;
+        }
         // A note from the future is of a clock that was wrong, unless this one is.
         boolean isAhead = isClockTrusted && -sinceMs >= everyMs;
         boolean isOutdated = sinceMs >= everyMs || isAhead || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
@@ -57,6 +67,19 @@ final class LiveNotes {
             return List.of();
         }
         notedOriginMs = state.originMs();
-        return List.of(new Event.Live(nowMs, notedOriginMs));
+        // Once in a period: behind a stop of all, siblings that start a moment later are not to be compared for that.
+        boolean isNewPeriod = nowMs / everyMs != state.liveMs() / everyMs;
+        return List.of(new Event.Live(nowMs, notedOriginMs, isNewPeriod ? parted(siblings, state) : List.of()));
+    }
+
+    /**
+     * Those whose logs it has followed, and that are no siblings now. They may be live beyond a cut, and never have had what is written here
+     * meanwhile: by a position in their logs it would take that for removed and forgotten there, once it is as old as the retention.
+     */
+    private static List<Long> parted(List<Sibling> siblings, PartitionState state) {
+        return state.logs().all().stream()
+                .map(LogPosition::storeId)
+                .filter(store -> siblings.stream().noneMatch(sibling -> sibling.storeId() == store))
+                .toList();
     }
 }

@@ -196,6 +196,7 @@ final class PartitionState {
                 isCopying = false;
                 liveMs = live.ms();
                 originMs = live.originMs();
+                live.parted().forEach(logs::forget);
             }
         }
         return this;

@@ -65,13 +65,12 @@ final class Replicator {
         this.patrol = new Patrol(settings.compareEvery().toMillis(), patience::isFree);
         this.notes = new LiveNotes(self.storeId(), settings.retention());
         this.handOver = new HandOver(partition, ports);
-        this.following = new Following(true, false, patience);
+        this.following = new Following(Recovered.NOTHING, patience);
     }
 
     /** The replica has recovered; the listener is told what it is now, and whenever that changes. */
     void recovered(PartitionState state, Consumer<ReplicaState> listener) {
-        boolean isNew = state.isBlank() || state.isCopying();
-        following = following.again(isNew, !state.isBlank());
+        following = following.again(Recovered.of(state, ports.clock().nowMs(), settings.retention()));
         comparison = Optional.empty();
         arrived.clear();
         siblings = List.of();
@@ -103,7 +102,7 @@ final class Replicator {
 
     private List<Event> note(PartitionState state) {
         return ports.storeFault().get().isEmpty()
-                ? notes.at(ports.clock().nowMs(), ports.clock().fault().isEmpty(), state)
+                ? notes.at(ports.clock().nowMs(), ports.clock().fault().isEmpty(), siblings, state)
                 : List.of();
     }
 

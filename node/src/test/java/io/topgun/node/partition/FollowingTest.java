@@ -23,7 +23,7 @@ class FollowingTest {
     private final PartitionState state = Histories.state();
     private final Map<NodeId, Long> delaysMs = new HashMap<>();
     private final Patience patience = new Patience(AGAIN_MS, RECOVERY_MS, node -> delaysMs.getOrDefault(node, 0L));
-    private Following following = new Following(true, false, patience);
+    private Following following = new Following(Recovered.NOTHING, patience);
 
     private static Sibling sibling(NodeId id, ReplicaState state) {
         return new Sibling(id, id.address().charAt(0), 1, state, true);
@@ -42,7 +42,7 @@ class FollowingTest {
         for (NodeId one : known) {
             state.logs().reached(position(one, 3));
         }
-        following = new Following(false, true, patience);
+        following = new Following(Recovered.COPY, patience);
     }
 
     private static Replication.Shipment shipment(NodeId who, LogPosition from, boolean isGood) {
@@ -102,7 +102,7 @@ class FollowingTest {
     @Test
     void shouldWaitForOthersThatReturnWhenItHasNeverCaughtUp() {
         returnWith(A);
-        following = new Following(true, true, patience);
+        following = new Following(Recovered.PART, patience);
         siblings(sibling(A, ReplicaState.RETURNING), sibling(B, ReplicaState.STORED));
         assertEquals(ReplicaState.NEW, following.own());
         siblings(sibling(B, ReplicaState.NEW));
@@ -125,10 +125,10 @@ class FollowingTest {
     @Test
     void shouldWaitForTheLiveOneThatWentWhileItsJournalFailed() {
         siblings(sibling(A, ReplicaState.LIVE), sibling(B, ReplicaState.NEW));
-        following = following.again(true, true);
+        following = following.again(Recovered.PART);
         siblings(sibling(B, ReplicaState.NEW));
         assertEquals(ReplicaState.NEW, following.own());
-        following = following.again(true, true);
+        following = following.again(Recovered.PART);
         siblings(sibling(B, ReplicaState.NEW));
         assertEquals(ReplicaState.NEW, following.own(), "also when it fails again");
         following.tick(state, RECOVERY_MS);

@@ -69,6 +69,7 @@ class FormatsTest {
         assertMark("0000000000000001" + "00".repeat(17) + "01" + "00".repeat(16), state);
         state.apply(written(new Event.Live(0x0102030405060708L, 9), "00" + "0102030405060708" + "0000000000000009"));
         assertMark("0000000000000002" + "00".repeat(17) + "00" + "0102030405060708" + "0000000000000009", state);
+        written(new Event.Live(8, 9, List.of(7L)), "00" + "0000000000000008" + "0000000000000009" + "0000000000000007");
         assertEquals(new Event.Live(0, 0), SERIALIZER.fromBinary(new byte[1], "C1"), "as it was before");
         assertEquals(new Event.Live(8, 0), SERIALIZER.fromBinary(HexFormat.of().parseHex("000000000000000008"), "C1"));
     }

@@ -14,7 +14,7 @@ class LiveNotesTest {
 
     private void assertNotes(List<Long> expected, double day) {
         notes.isLive(true, state, (long) (day * DAY_MS));
-        List<Event> noted = notes.at((long) (day * DAY_MS), true, state);
+        List<Event> noted = notes.at((long) (day * DAY_MS), true, List.of(), state);
         assertEquals(
                 expected,
                 noted.stream().map(note -> ((Event.Live) note).ms() / DAY_MS).toList());
@@ -41,6 +41,19 @@ class LiveNotesTest {
         }
     }
 
+    /** Also where it is stopped in good order each day, and so never lives for a whole period without a note. */
+    @Test
+    void shouldForgetOnceInAPeriodHowFarItHadTheLogOfOneThatIsGone() {
+        LogPosition position = new LogPosition(7, 1, Cursor.at(3), true);
+        state.logs().reached(position);
+        state.apply(new Event.Live(99 * DAY_MS, 0)).apply(new Event.HandedOver(1));
+        assertNotes(List.of(101L), 101);
+        assertEquals(List.of(position), state.logs().all());
+        state.apply(new Event.HandedOver(1));
+        assertNotes(List.of(102L), 102);
+        assertEquals(List.of(), state.logs().all());
+    }
+
     /** Else it would take itself for having been there, however long it is away. */
     @Test
     void shouldTakeBackWhatItNotedByAClockThatWasAhead() {
@@ -55,7 +68,7 @@ class LiveNotesTest {
     void shouldNotTakeANoteBackByAClockThatIsBehind() {
         state.apply(new Event.FrontierAdvanced(1));
         assertNotes(List.of(400L), 400);
-        assertEquals(List.of(), notes.at(100 * DAY_MS, false, state));
+        assertEquals(List.of(), notes.at(100 * DAY_MS, false, List.of(), state));
     }
 
     /** Its machine was asleep, say: it does not know yet that the others have gone on without it. */
@@ -64,5 +77,17 @@ class LiveNotesTest {
         state.apply(new Event.FrontierAdvanced(1));
         assertNotes(List.of(100L), 100);
         assertNotes(List.of(), 140);
+        assertNotes(List.of(), 180);
+    }
+
+    /** As where all were halted. Else it would be taken for an old copy at its next start, however soon that is. */
+    @Test
+    void shouldNoteItAgainWhenItHasBeenAwakeForAPeriod() {
+        state.apply(new Event.FrontierAdvanced(1));
+        assertNotes(List.of(100L), 100);
+        assertNotes(List.of(), 140);
+        assertNotes(List.of(), 142);
+        assertNotes(List.of(143L), 143);
+        assertEquals(143 * DAY_MS, state.originMs());
     }
 }

@@ -82,6 +82,33 @@ class ReturningReplicaTest {
         }
     }
 
+    /** All are started together, and it has read its disk first. */
+    @Test
+    void shouldNotBringBackWhatASiblingHasForgottenThatStillReadsItsDisk() {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine there = replicas.machines.getFirst();
+        SimulatedReplicas.Machine away = replicas.machines.getLast();
+        replicas.machines.forEach(SimulatedReplicas.Machine::start);
+        away.write("gone", value(10, 1));
+        replicas.settle();
+        away.stop();
+        there.write("gone", removed(20));
+        for (int ms = 20; ms <= 600; ms += 20) {
+            there.write("k", value(ms, 1));
+            replicas.pass(1_000);
+        }
+        there.advanceFrontier(350);
+        there.stop();
+        there.boot();
+        away.start();
+        replicas.pass(30_000);
+        there.start();
+        replicas.settle();
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            assertEquals(Set.of("m/k"), Histories.content(machine.state).keySet());
+        }
+    }
+
     /** Its sibling goes on to acknowledge it. */
     @Test
     void shouldGiveWhatIsNewInACellThatHasSomethingForgotten() {

@@ -1,0 +1,67 @@
+package io.topgun.node.partition;
+
+import io.topgun.node.cluster.ReplicaState;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Whether a replica that has no live sibling goes on from what it has, or waits for one that may have something better. */
+final class Precedence {
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    private final Patience patience;
+    private final Set<ReplicaState> siblings = EnumSet.noneOf(ReplicaState.class);
+    /** Who has not told yet what it has may be the one to read from. */
+    private boolean areAllKnown;
+    /** When there was a live sibling last. */
+    private long liveSeenMs = NEVER;
+    /** Since when all are known. */
+    private long knownMs;
+    /** Since when, moreover, none of them has a disk that is still to be read. */
+    private long readMs;
+
+    Precedence(Patience patience) {
+        this.patience = patience;
+    }
+
+    /**
+     * The siblings are these from now on.
+     *
+     * @param areAll whether nobody is missing who may be one
+     */
+    void siblings(List<Sibling> now, boolean areAll, long nowMs) {
+        liveSeenMs = siblings.contains(ReplicaState.LIVE) ? nowMs : liveSeenMs;
+        knownMs = areAllKnown ? knownMs : nowMs;
+        readMs = areAllKnown && !siblings.contains(ReplicaState.STORED) ? readMs : nowMs;
+        areAllKnown = areAll;
+        siblings.clear();
+        now.forEach(sibling -> siblings.add(sibling.state()));
+    }
+
+    /** Whether it is live with what it has. */
+    boolean isFirst(Recovered own, long nowMs) {
+        if (!areAllKnown || siblings.contains(ReplicaState.LIVE)) {
+            return false;
+        }
+        return switch (own) {
+            case NOTHING, PART -> !mayOthersHaveMore(nowMs);
+            case OLD_COPY -> !mayOthersBeNewer(nowMs);
+            case COPY -> true;
+        };
+    }
+
+    /** So may one that was live and went before this one had all. */
+    private boolean mayOthersHaveMore(long nowMs) {
+        return siblings.contains(ReplicaState.HANDED_OVER)
+                || siblings.contains(ReplicaState.STORED)
+                || siblings.contains(ReplicaState.RETURNING)
+                || nowMs - liveSeenMs < patience.recoveryMs();
+    }
+
+    /** A newer one is live as soon as it has read its disk, so one that stays {@code RETURNING} is old too. Not every disk gets read. */
+    private boolean mayOthersBeNewer(long nowMs) {
+        return siblings.contains(ReplicaState.STORED)
+                ? !patience.isSpent(nowMs - knownMs, 0)
+                : siblings.contains(ReplicaState.RETURNING) && nowMs - readMs < patience.againMs();
+    }
+}

@@ -1,0 +1,29 @@
+package io.topgun.node.partition;
+
+import io.topgun.node.cluster.ReplicaState;
+import java.time.Duration;
+
+/** What a replica has found on its disk. */
+enum Recovered {
+    NOTHING,
+    /** It began with nothing, and has not caught up with anybody since. */
+    PART,
+    /** The partition as it was longer ago than the retention: with entries that others may have removed, and forgotten that. */
+    OLD_COPY,
+    COPY;
+
+    static Recovered of(PartitionState state, long nowMs, Duration retention) {
+        if (state.isBlank()) {
+            return NOTHING;
+        }
+        if (state.isCopying()) {
+            return PART;
+        }
+        return state.liveMs() > 0 && nowMs - state.liveMs() > retention.toMillis() ? OLD_COPY : COPY;
+    }
+
+    /** What the replica is until it is live. */
+    ReplicaState state() {
+        return this == NOTHING || this == PART ? ReplicaState.NEW : ReplicaState.RETURNING;
+    }
+}

@@ -1,0 +1,49 @@
+package io.topgun.node.partition;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.ReplicaState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** For whom a copy waits that is older than the retention; those of new replicas are in {@link FollowingTest}. */
+class PrecedenceTest {
+    private static final long AGAIN_MS = 5_000;
+    private static final long START_MS = 1_000_000;
+
+    private final Precedence precedence = new Precedence(new Patience(AGAIN_MS, 900_000, node -> 0));
+
+    private void siblingIs(ReplicaState state, long afterMs) {
+        precedence.siblings(List.of(new Sibling(new NodeId("a", 1), 1, 1, state, true)), true, START_MS + afterMs);
+    }
+
+    private boolean isFirst(long afterMs) {
+        return precedence.isFirst(Recovered.OLD_COPY, START_MS + afterMs);
+    }
+
+    @Test
+    void shouldWaitAMinuteForADiskThatIsStillToBeRead() {
+        siblingIs(ReplicaState.STORED, 0);
+        assertTrue(precedence.isFirst(Recovered.COPY, START_MS));
+        siblingIs(ReplicaState.STORED, 30_000);
+        assertFalse(isFirst(59_999));
+        assertTrue(isFirst(60_000));
+    }
+
+    @Test
+    void shouldGoOnSoonBesideOneThatWaitsToo() {
+        siblingIs(ReplicaState.STORED, 0);
+        siblingIs(ReplicaState.RETURNING, 20_000);
+        siblingIs(ReplicaState.RETURNING, 22_000);
+        assertFalse(isFirst(20_000 + AGAIN_MS - 1));
+        assertTrue(isFirst(20_000 + AGAIN_MS));
+    }
+
+    @Test
+    void shouldNotWaitForOneThatHasNothing() {
+        siblingIs(ReplicaState.NEW, 0);
+        assertTrue(isFirst(0));
+    }
+}
