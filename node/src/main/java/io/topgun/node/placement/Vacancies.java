@@ -296,6 +296,8 @@ public final class Vacancies {
         int returned = 0;
         int unread = 0;
         int handedOver = 0;
+        boolean isLive = false;
+        boolean isAboutToBe = false;
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
         for (NodeInfo node : staying) {
             ReplicaState state = node.replicas().of(partition);
@@ -305,12 +307,19 @@ public final class Vacancies {
             empty += state == ReplicaState.NEW ? 1 : 0;
             here += hadIt ? 1 : 0;
             returned += hadIt && !isRunning ? 1 : 0;
+            isLive |= state == ReplicaState.LIVE;
+            isAboutToBe |= hadIt && state == ReplicaState.STORED;
             boolean isReadable = !isRunning && isOpen.test(node);
             unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
             handedOver += isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
         }
         int wanted = Math.min(replicationFactor, hosts);
-        if (here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace)) {
+        boolean areSomeToCome =
+                here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace);
+        // Any other copy that is read sooner would be live with less. Where new replicas have all slots, it needs one
+        // more.
+        boolean isHolderFirst = isAboutToBe && !isLive && running < wanted && isWaiting(recovery);
+        if (areSomeToCome || isHolderFirst) {
             return Math.min(wanted - running, returned);
         }
         int held = 0;

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is to be started when all nodes were stopped, or all that had a partition are gone. */
 class LostNodesTest extends SeenNodes {
@@ -47,7 +48,7 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(), missing());
         assertEquals(awaited(RECOVERY_MS - GRACE_MS, 3, 4, 5), vacancies.awaited());
         node(3, 2, false, ReplicaState.STORED, -1);
-        assertEquals(Set.of(0, 1, 2), missing());
+        assertEquals(Set.of(0), missing());
         assertEquals(Awaited.NOBODY.nodes(), vacancies.awaited().nodes(), "one will do");
         nodes.remove(3);
         nowMs += RECOVERY_MS;
@@ -132,18 +133,24 @@ class LostNodesTest extends SeenNodes {
         nowMs = GRACE_MS;
         assertEquals(Set.of(), missing());
         node(2, 2, false, ReplicaState.STORED, -1);
-        assertEquals(Set.of(0, 1, 2), missing());
+        assertEquals(Set.of(0), missing());
+        node(2, 2, false, ReplicaState.LIVE, 0);
+        assertEquals(Set.of(1, 2), missing());
     }
 
     /** It was moved away from the first node, whose copy is older. */
-    @Test
-    void shouldNotTakeAnOldCopyForWhatOthersHave() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, GRACE_MS})
+    void shouldNotTakeAnOldCopyForWhatOthersHave(long backMs) {
         restarted(3, 4, 5);
         node(1, 2, false, ReplicaState.HANDED_OVER, -1);
         empty(2);
         assertEquals(Set.of(), missing());
+        nowMs = backMs;
         node(3, 2, false, ReplicaState.STORED, -1);
         assertEquals(Set.of(0), missing());
+        node(3, 2, false, ReplicaState.STORED, 0);
+        assertEquals(Set.of(), missing(), "it reads its disk");
     }
 
     @Test
