@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.Limits;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Settings of every replica.
@@ -77,7 +79,7 @@ public record ReplicaSettings(
                 replica.getInt("snapshot-every-events"),
                 replica.getBytes("snapshot-every-bytes"),
                 retention,
-                replica.getDuration("frontier-every"),
+                Collections.min(List.of(replica.getDuration("frontier-every"), retention.dividedBy(10))),
                 ReplicationSettings.of(replica.getConfig("replication"), retention, recoveryTimeout),
                 limits);
     }

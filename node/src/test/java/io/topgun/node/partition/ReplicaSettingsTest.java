@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
 import io.topgun.crdt.Partitions;
+import io.topgun.node.settings.NodeSettings;
 import io.topgun.protocol.Limits;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -63,6 +67,17 @@ class ReplicaSettingsTest {
         ReplicaSettings settings = retaining(Duration.ofDays(30));
         assertEquals(60, settings.firstFrontierLook(0).toMinutes());
         assertEquals(119, settings.firstFrontierLook(Partitions.COUNT - 1).toMinutes());
+    }
+
+    /** Else a retention of minutes would hold what is removed for up to two hours. */
+    @Test
+    void shouldLookOnceInEachStepOfAShortRetention() {
+        Config replica = NodeSettings.load(Optional.empty(), Map.of("topgun.replica.tombstone-retention", "10m"))
+                .section("replica");
+        assertEquals(
+                Duration.ofMinutes(1),
+                ReplicaSettings.of(replica, Duration.ofMinutes(15), Limits.defaults())
+                        .frontierEvery());
     }
 
     /** What many ask at the same moment goes in one parcel. */
