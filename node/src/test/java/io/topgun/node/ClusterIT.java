@@ -12,6 +12,8 @@ import io.topgun.client.TopGunClient;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.Level;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,6 +147,26 @@ class ClusterIT {
             assertEquals(Optional.empty(), lock.acquire(Duration.ofSeconds(1)));
             hold.close();
             assertTrue(lock.acquire(PATIENCE).orElseThrow().fence() > hold.fence());
+        }
+    }
+
+    @Test
+    void shouldSendAClientOnThatKnowsOnlyANodeThatIsFull() throws Exception {
+        List<Socket> others = new ArrayList<>();
+        try (NodeProcess full = start("1", "topgun.http.connections-max = 400, topgun.session.hello-timeout = 5m");
+                NodeProcess free = join("2", full, "")) {
+            free.port();
+            while (others.size() < 396) {
+                others.add(new Socket(InetAddress.getLoopbackAddress(), full.port()));
+            }
+            try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + full.port())) {
+                client.getMap("numbers", Integer.class).set("k", 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                assertEquals(1, free.metric("topgun_sessions"));
+            }
+        } finally {
+            for (Socket socket : others) {
+                socket.close();
+            }
         }
     }
 

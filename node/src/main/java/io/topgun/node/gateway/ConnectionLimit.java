@@ -26,7 +26,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         return count > max - max / 100;
     }
 
-    /** Whether the second half of that is begun, too: in the first one clients that are connected may still wait for a lock. */
+    /** Whether the second half of that is begun, too: in the first one clients may still wait for a lock, or be told other nodes. */
     boolean isAllButReached() {
         return count > max - Math.ceilDiv(max / 100, 2);
     }

@@ -179,10 +179,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Optional<Refusal> refusal = shared.sync().refusal(request);
         if (refusal.isPresent()) {
             refuse(from, refusal.get(), isKeptAlive);
-        } else if (shared.limit().isNearlyReached()) {
-            refuse(from, FULL, false);
+        } else if (!shared.limit().isNearlyReached()) {
+            upgrade(from, request, Optional.empty());
+        } else if (shared.sync().hasOthers() && !shared.limit().isAllButReached()) {
+            // A client that comes for the first time may know no other address, and a browser shows it nothing of a
+            // refusal.
+            upgrade(from, request, Optional.of("this node has as many clients as it may"));
         } else {
-            upgrade(from, request);
+            refuse(from, FULL, false);
         }
     }
 
@@ -250,7 +254,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         });
     }
 
-    private void upgrade(ChannelHandlerContext from, FullHttpRequest request) {
+    private void upgrade(ChannelHandlerContext from, FullHttpRequest request, Optional<String> whySentOn) {
         String version = request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION);
         if (!WebSocketVersion.V13.toHttpHeaderValue().equals(version)) {
             WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(from.channel())
@@ -262,7 +266,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 SYNC, SyncRoute.SUBPROTOCOL, WebSocketFrames.decoderConfig(messageBytesMax));
         handshaker.handshake(from.channel(), request).addListener(done -> {
             if (done.isSuccess() && from.channel().isActive()) {
-                becomeSync(from.pipeline(), messageBytesMax);
+                becomeSync(from.pipeline(), messageBytesMax, shared.sync().connection(whySentOn));
             } else {
                 from.close();
             }
@@ -270,14 +274,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /** The handshake has put the codec of frames in place of that of HTTP. */
-    private void becomeSync(ChannelPipeline pipeline, int messageBytesMax) {
+    private void becomeSync(ChannelPipeline pipeline, int messageBytesMax, SyncConnection connection) {
         Duration idle = shared.sync().settings().idleTimeout();
         pipeline.replace(IdleStateHandler.class, "idle", idleAfter(idle.dividedBy(2), idle));
         pipeline.addAfter("idle", null, new StrangerLimit());
         pipeline.remove(RequestDeadline.class);
         pipeline.remove(Queueing.class);
         pipeline.remove(FlowControlHandler.class);
-        WebSocketFrames.addTo(pipeline, messageBytesMax, shared.sync().connection());
+        WebSocketFrames.addTo(pipeline, messageBytesMax, connection);
         pipeline.remove(this);
         pipeline.channel().config().setAutoRead(true);
     }

@@ -45,6 +45,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
     private static final long NO_PIECE = Long.MIN_VALUE;
 
     private final Shared shared;
+    private final Optional<String> whySentOn;
     private @Nullable ChannelHandlerContext context;
     private @Nullable Session session;
     private Answers.@Nullable Address answers;
@@ -78,8 +79,9 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         Session create(Session.Ports ports);
     }
 
-    SyncConnection(Shared shared) {
+    SyncConnection(Shared shared, Optional<String> whySentOn) {
         this.shared = shared;
+        this.whySentOn = whySentOn;
     }
 
     private Session session() {
@@ -203,6 +205,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
             Objects.requireNonNull(deadline).cancel(false);
             session().goodUntil().ifPresent(this::closeAt);
             context().pipeline().remove(StrangerLimit.class);
+            whySentOn.ifPresent(why -> session().close(WebSocketFrames.TRY_AGAIN_LATER, why));
         }
     }
 

@@ -135,9 +135,18 @@ public final class SyncRoute {
                 && headers.contains(HttpHeaderNames.SEC_WEBSOCKET_KEY);
     }
 
-    /** A new connection's side of the protocol, for behind the handshake. */
-    SyncConnection connection() {
-        return new SyncConnection(shared);
+    /** Whether clients are told of other nodes. */
+    boolean hasOthers() {
+        return nodes.size() > 1;
+    }
+
+    /**
+     * A new connection's side of the protocol, for behind the handshake.
+     *
+     * @param whySentOn why its client is only told the other nodes; empty if it is served
+     */
+    SyncConnection connection(Optional<String> whySentOn) {
+        return new SyncConnection(shared, whySentOn);
     }
 
     SessionSettings settings() {
