@@ -28,8 +28,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * stream stages and actors, each with a mailbox to wake up for every frame.
  */
 public final class HttpServer {
-    /** Connections that the kernel holds before they are accepted. */
-    private static final int BACKLOG = 1024;
+    /**
+     * Connections that the kernel holds before they are accepted, as far as {@code net.core.somaxconn} lets it. All clients of a node that
+     * dies come at once, and who finds no place tries again after 1, 3 and 7 s.
+     */
+    private static final int BACKLOG = 16_384;
 
     private static final int STOP_SECONDS_MAX = 3;
 

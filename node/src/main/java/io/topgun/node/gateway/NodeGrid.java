@@ -114,9 +114,9 @@ public final class NodeGrid implements Grid {
     }
 
     @Override
-    public List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from) {
+    public List<ReadReply> known(Source source, int partition, Set<String> maps, Cursor from) {
         return here(source, partition)
-                .map(replica -> replica.head().ofAbsent(partition, maps, from))
+                .map(replica -> replica.known(partition, maps, from))
                 .orElse(List.of());
     }
 

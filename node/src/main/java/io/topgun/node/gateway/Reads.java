@@ -342,7 +342,7 @@ final class Reads {
 
     /** Answers without a question where the replica has nothing of the maps, or has just told others; returns whether it has. */
     private boolean tellUnasked(CatchUp catchUp, int partition, Source source, Cursor from) {
-        List<ReadReply> replies = grid.ofAbsent(source, partition, catchUp.maps(), from);
+        List<ReadReply> replies = grid.known(source, partition, catchUp.maps(), from);
         if (!replies.isEmpty()) {
             replies.forEach(reply -> tell(catchUp, reply, 0));
             return true;

@@ -51,7 +51,7 @@ public final class Head {
      *
      * @param maps names of maps, not of selections
      */
-    public List<ReadReply> ofAbsent(int partition, Set<String> maps, Cursor from) {
+    List<ReadReply> ofAbsent(int partition, Set<String> maps, Cursor from) {
         Optional<End> now = end;
         boolean areAbsent =
                 now.isPresent() && maps.size() <= MAPS_MAX && !now.get().maps().mayHaveAny(maps);

@@ -6,6 +6,7 @@ import io.topgun.protocol.ErrorCode;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +27,13 @@ public final class LocalReplicas {
     private final List<IntConsumer> listeners = new CopyOnWriteArrayList<>();
 
     /** A running replica: its inbox for operations, its address for questions, where its log ends, and what it has told of that. */
-    public record Live(Inbox inbox, ActorRef<PartitionReplica.Command> ref, Head head, RecentChunks recent) {
+    public record Live(Inbox inbox, ActorRef<PartitionReplica.Command> ref, Head head, RecentAnswers recent) {
+        /** What it would answer to who reads these maps from there, as far as that is known without a question and has no entries. */
+        public List<ReadReply> known(int partition, Set<String> maps, Cursor from) {
+            List<ReadReply> ofAbsent = head.ofAbsent(partition, maps, from);
+            return ofAbsent.isEmpty() && from.equals(Cursor.NOWHERE) ? recent.digests(maps) : ofAbsent;
+        }
+
         /**
          * Tells it what another node's replica or session has for it. What is sent most is left in the inbox: while the replica waits for
          * its journal, only that has a bound.

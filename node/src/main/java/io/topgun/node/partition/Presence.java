@@ -26,7 +26,7 @@ final class Presence {
                 new Inbox(inboxOpsMax, ports.inHand()::whenEmpty, () -> replica.tell(new PartitionReplica.Drain())),
                 replica,
                 new Head(),
-                new RecentChunks());
+                new RecentAnswers());
     }
 
     /** Its log ends with this state's last change. Told before anybody is told of the change. */

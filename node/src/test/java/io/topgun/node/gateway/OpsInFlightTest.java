@@ -82,7 +82,7 @@ class OpsInFlightTest {
         }
 
         @Override
-        public List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from) {
+        public List<ReadReply> known(Source source, int partition, Set<String> maps, Cursor from) {
             throw new AssertionError("operations read nothing");
         }
 

@@ -231,7 +231,7 @@ final class SessionPeer {
         }
 
         @Override
-        public List<ReadReply> ofAbsent(Source source, int partition, Set<String> maps, Cursor from) {
+        public List<ReadReply> known(Source source, int partition, Set<String> maps, Cursor from) {
             return absent.of(source, partition, from);
         }
 

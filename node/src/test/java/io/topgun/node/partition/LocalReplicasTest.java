@@ -31,7 +31,7 @@ class LocalReplicasTest {
         replicas.register(
                 0,
                 new LocalReplicas.Live(
-                        new Inbox(1, Runnable::run, () -> {}), inbox.getRef(), new Head(), new RecentChunks()));
+                        new Inbox(1, Runnable::run, () -> {}), inbox.getRef(), new Head(), new RecentAnswers()));
         replicas.siblingsChanged(view(false));
         assertEquals(1, inbox.getAllReceived().size());
         replicas.siblingsChanged(view(false));
@@ -58,7 +58,7 @@ class LocalReplicasTest {
         TestInbox<PartitionReplica.Command> waiting = TestInbox.create();
         TestInbox<Submit.Result> answers = TestInbox.create();
         LocalReplicas.Live replica = new LocalReplicas.Live(
-                new Inbox(1, Runnable::run, () -> {}), waiting.getRef(), new Head(), new RecentChunks());
+                new Inbox(1, Runnable::run, () -> {}), waiting.getRef(), new Head(), new RecentAnswers());
         List<Op> ops = List.of(new Op(1, "m", "k", Histories.value(1, 1)));
         for (int tag = 1; tag <= 2; tag++) {
             replica.tell(new Submit(tag, ops, 10, List.of(), Level.PERSISTED, answers.getRef()), Peers.NONE);

@@ -9,9 +9,9 @@ import java.util.Set;
 
 /**
  * What one run of a replica has told of its log up to its end, for who would ask the same before the next change: everybody whom a break
- * of the network sent away comes back from the same few positions.
+ * of the network sent away comes back from the same few positions, and all clients of a node that has died ask for the same digests.
  */
-public final class RecentChunks {
+public final class RecentAnswers {
     /** Positions at a time. */
     private static final int CHUNKS_MAX = 4;
 
@@ -21,26 +21,36 @@ public final class RecentChunks {
     /** Who reads more maps at once asks: their names are kept and compared too. */
     private static final int MAPS_MAX = 64;
 
+    /** Maps whose digests are kept at a time. */
+    private static final int DIGESTS_MAX = 16;
+
     private volatile List<SharedChunk> chunks = List.of();
+    private volatile List<ReadReply.Digests> digests = List.of();
 
     /** Nothing was told. */
-    RecentChunks() {}
+    RecentAnswers() {}
 
     /** Somebody is told this; called by the replica. */
     void told(PartitionReplica.Read read, ReadReply reply) {
+        if (read.maps().size() > MAPS_MAX || read.maps().stream().anyMatch(Selection::isName)) {
+            return; // nobody trusts those of selections
+        }
         if (reply instanceof ReadReply.Chunk chunk
                 && !chunk.more()
-                && read.maps().stream().noneMatch(Selection::isName) // nobody trusts these
-                && read.maps().size() <= MAPS_MAX
                 && isSmall(chunk.entries())
                 && find(read.maps(), read.from()).isEmpty()) {
-            List<SharedChunk> newest = new ArrayList<>(chunks);
-            if (newest.size() == CHUNKS_MAX) {
-                newest.removeFirst();
-            }
-            newest.add(new SharedChunk(read.maps(), read.from(), chunk));
-            chunks = newest;
+            chunks = newest(chunks, new SharedChunk(read.maps(), read.from(), chunk), CHUNKS_MAX);
+        } else if (reply instanceof ReadReply.Digests root
+                && read.maps().size() <= DIGESTS_MAX
+                && digests.stream().noneMatch(kept -> kept.map().equals(root.map()))) {
+            digests = newest(digests, root, DIGESTS_MAX);
         }
+    }
+
+    private static <T> List<T> newest(List<T> kept, T next, int max) {
+        List<T> newest = new ArrayList<>(kept.subList(kept.size() == max ? 1 : 0, kept.size()));
+        newest.add(next);
+        return newest;
     }
 
     private static boolean isSmall(List<Entry> entries) {
@@ -59,6 +69,20 @@ public final class RecentChunks {
         if (!chunks.isEmpty()) {
             chunks = List.of();
         }
+        if (!digests.isEmpty()) {
+            digests = List.of();
+        }
+    }
+
+    /** What the replica would answer now to who has no position in its log, if it has just told that of all these maps; else no answer. */
+    List<ReadReply> digests(Set<String> maps) {
+        List<ReadReply> found = new ArrayList<>(1);
+        for (ReadReply.Digests root : digests) {
+            if (maps.contains(root.map())) {
+                found.add(root);
+            }
+        }
+        return found.size() == maps.size() ? found : List.of();
     }
 
     /** What the replica would answer now. To who is told of all changes since, as with {@link Head}, it leaves no gap. */

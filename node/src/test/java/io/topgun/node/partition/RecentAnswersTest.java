@@ -16,11 +16,11 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
-class RecentChunksTest {
+class RecentAnswersTest {
     private static final Set<String> MAPS = Set.of("m", "n");
     private static final List<Entry> ENTRIES = List.of(entry(1));
 
-    private final RecentChunks recent = new RecentChunks();
+    private final RecentAnswers recent = new RecentAnswers();
 
     private static Entry entry(int bytes) {
         return new Entry("m", "k", ValueCell.set(Stamp.of(5, 0, "w"), new byte[bytes], Life.FOREVER));
@@ -54,20 +54,44 @@ class RecentChunksTest {
     }
 
     @Test
-    void shouldKeepNeitherAPartNorMuchNorDigests() {
+    void shouldKeepNeitherAPartNorMuch() {
         told(MAPS, Cursor.at(4), 9, true, ENTRIES);
         told(MAPS, Cursor.at(5), 9, false, List.of(entry(20_000)));
+        for (Cursor from : List.of(Cursor.at(4), Cursor.at(5))) {
+            assertEquals(Optional.empty(), found(MAPS, from));
+        }
+    }
+
+    private ReadReply toldDigest(String map) {
+        ReadReply reply = new ReadReply.Digests(1, 3, map, 9, 0, 8, new long[1], 0);
         recent.told(
                 new PartitionReplica.Read(
                         1,
-                        MAPS,
+                        Set.of(map),
                         Cursor.NOWHERE,
                         1_000,
                         TestInbox.<ReadReply>create().getRef()),
-                new ReadReply.Digests(1, 3, "m", 9, 0, 8, new long[1], 0));
-        for (Cursor from : List.of(Cursor.at(4), Cursor.at(5), Cursor.NOWHERE)) {
-            assertEquals(Optional.empty(), found(MAPS, from));
-        }
+                reply);
+        return reply;
+    }
+
+    @Test
+    void shouldTellDigestsOnlyOfAllMapsAndUntilTheLogGoesOn() {
+        ReadReply first = toldDigest("m");
+        toldDigest("m");
+        assertEquals(List.of(), recent.digests(MAPS));
+        ReadReply second = toldDigest("n");
+        assertEquals(List.of(first, second), recent.digests(MAPS));
+        assertEquals(List.of(second), recent.digests(Set.of("n")));
+        recent.clear();
+        assertEquals(List.of(), recent.digests(Set.of("n")));
+    }
+
+    @Test
+    void shouldKeepTheDigestsOfFewMaps() {
+        IntStream.rangeClosed(0, 16).forEach(i -> toldDigest("m" + i));
+        assertEquals(List.of(), recent.digests(Set.of("m0")));
+        assertEquals(2, recent.digests(Set.of("m1", "m16")).size());
     }
 
     @Test
