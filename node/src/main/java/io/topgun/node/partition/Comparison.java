@@ -17,6 +17,7 @@ final class Comparison {
     private long askedMs;
     private int tries;
     private long originMs;
+    private boolean hasTakenAll = true;
 
     /**
      * A comparison.
@@ -83,6 +84,11 @@ final class Comparison {
                 || (own == ReplicaState.NEW && state.logs().of(with.storeId()).isPresent());
     }
 
+    /** Whether nothing was refused for its age. The sibling may have become live since this began, and is believed next time. */
+    boolean hasTakenAll() {
+        return hasTakenAll;
+    }
+
     /** All that the sibling has is here; where that is the partition, so is all of its origin. */
     void done(PartitionState state) {
         if (with.isLive()) {
@@ -100,6 +106,7 @@ final class Comparison {
         if (changes.dropped().isEmpty()) {
             Admission.Arrival arrival = state.arrive(changes.merged(), isTrusted);
             metrics.arrived(arrival);
+            hasTakenAll &= arrival.stale() == 0;
             effects = arrival.changes();
         }
         for (List<Entry> change : effects) {

@@ -34,6 +34,8 @@ final class Following {
     private Recovered recovered;
 
     private boolean isBehindFrontier;
+    /** Whether it has come back with what a sibling may never have had, and takes only once this is live. */
+    private boolean hasKeptAll;
     /** Live siblings for which it has stepped back. */
     private final Set<NodeId> reliedOn = new HashSet<>();
 
@@ -196,10 +198,11 @@ final class Following {
 
     /**
      * Whether the log that a shipment is of has been followed since its node started. Else that may have been away for long, and live again
-     * alone on what it had: what it lacks was never there.
+     * alone on what it had: what it lacks was never there. A position out of a comparison that kept all says as little.
      */
     boolean isOfThisRun(Replication.Shipment shipment) {
-        return shipment.from().isKnown()
+        return !hasKeptAll
+                && shipment.from().isKnown()
                 && shipment.from().incarnation()
                         == source(shipment.who()).sibling.incarnation();
     }
@@ -245,6 +248,7 @@ final class Following {
             state.logs().reached(position);
             source.phase = Phase.FOLLOWED;
             source.isWhole = true;
+            hasKeptAll |= own == ReplicaState.RETURNING && !isBehindFrontier;
             isBehindFrontier = false;
             List<Ask> asks = new ArrayList<>(List.of(follow(source, state, nowMs)));
             asks.addAll(plan(state, nowMs));

@@ -330,7 +330,7 @@ final class Replicator {
                 comparison = Optional.empty();
                 one.done(state);
                 Sibling with = one.with();
-                if (patrol.ended(with.id())) {
+                if (patrol.ended(with.id()) && one.hasTakenAll()) {
                     handOver.inherited(with.id(), done.seq(), state);
                 }
                 LogPosition position = new LogPosition(with.storeId(), with.incarnation(), Cursor.at(done.seq()), true);

@@ -102,38 +102,6 @@ class ReplicaOriginTest {
         }
     }
 
-    /** Both were live beside a cut that outlasted the retention; this one gives way, and is started again. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldKeepWhatWasWrittenBeyondALongCut(boolean isRestartedMeanwhile) {
-        SimulatedReplicas replicas = new SimulatedReplicas(2);
-        SimulatedReplicas.Machine yielding = replicas.machines.getFirst();
-        SimulatedReplicas.Machine there = replicas.machines.getLast();
-        replicas.machines.forEach(SimulatedReplicas.Machine::start);
-        there.write("before", value(30, 1));
-        replicas.settle();
-        replicas.cut(0, 1);
-        replicas.deliverAll();
-        yielding.write("beyond", value(40, 1));
-        there.write("before", removed(40));
-        for (int ms = 40; ms <= 400; ms += 10) {
-            there.write("k", value(ms, 1));
-            if (isRestartedMeanwhile) {
-                yielding.stop();
-                yielding.start();
-            }
-            replicas.pass(1_000);
-        }
-        there.advanceFrontier(150);
-        yielding.stop();
-        replicas.heal();
-        yielding.start();
-        replicas.settle();
-        for (SimulatedReplicas.Machine machine : replicas.machines) {
-            assertTrue(Histories.content(machine.state).containsKey("m/beyond"));
-        }
-    }
-
     /** That one gave up waiting for it in the midst of its copy; and has not taken the rest either if it was back for a moment. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -42,7 +42,7 @@ final class SimulatedReplicas {
 
     private long nowMs = 1_000;
     /** The day is that of the newest write, however long replicas take to bring each other up to date. */
-    private long wallMs;
+    long wallMs;
 
     private long uids;
     private long stores;
