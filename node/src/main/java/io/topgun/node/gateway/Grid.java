@@ -48,7 +48,10 @@ interface Grid {
      */
     Optional<SharedChunk> recent(Source source, int partition, Set<String> maps, Cursor from);
 
-    /** What that replica would answer if it is known here to have no entry of these maps, or has just told their digests; else no answer. For the same readers. */
+    /**
+     * What that replica would answer if it is known here to have no entry of these maps, or has just told their digests; else no answer. For
+     * the same readers.
+     */
     List<ReadReply> known(Source source, int partition, Set<String> maps, Cursor from);
 
     void interest(Subscriber subscriber, long tag, Set<String> maps);

@@ -182,8 +182,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         } else if (!shared.limit().isNearlyReached()) {
             upgrade(from, request, Optional.empty());
         } else if (shared.sync().hasOthers() && !shared.limit().isAllButReached()) {
-            // A client that comes for the first time may know no other address, and a browser shows it nothing of a
-            // refusal.
+            // A new client may know no other address, and a browser shows it nothing of a refusal.
             upgrade(from, request, Optional.of("this node has as many clients as it may"));
         } else {
             refuse(from, FULL, false);

@@ -69,7 +69,7 @@ final class Admission {
      * What of a sibling's cells has an effect.
      *
      * @param changes as those of a {@link Decision}: what is little on the way may be changes of many large entries
-     * @param stale how many came from before the frontier and were refused
+     * @param stale how many came from before the frontier and were refused, but for such as would be forgotten at once
      * @param clashes how many are of another kind than the state's
      */
     record Arrival(List<List<Entry>> changes, int stale, int clashes) {
@@ -150,7 +150,7 @@ final class Admission {
                 take(entry, cell, joined);
                 continue;
             }
-            stale++;
+            stale += cell.pruned(frontierMs).isPresent() ? 1 : 0;
             // The rest may be what a client has just added there, which counts as replicated once this is answered.
             new Remains(frontierMs).of(cell, state).ifPresent(rest -> takeIfNew(entry, rest));
         }

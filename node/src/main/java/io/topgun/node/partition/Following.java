@@ -34,7 +34,7 @@ final class Following {
     private Recovered recovered;
 
     private boolean isBehindFrontier;
-    /** Whether it has come back with what a sibling may never have had, and takes only once this is live. */
+    /** Whether it was compared since it came back, and gave nothing up: siblings take its old entries only once it is live. */
     private boolean hasKeptAll;
     /** Live siblings for which it has stepped back. */
     private final Set<NodeId> reliedOn = new HashSet<>();
@@ -197,8 +197,8 @@ final class Following {
     }
 
     /**
-     * Whether the log that a shipment is of has been followed since its node started. Else that may have been away for long, and live again
-     * alone on what it had: what it lacks was never there. A position out of a comparison that kept all says as little.
+     * Whether what the sender of a shipment lacks was there once: its log has been followed since its node started, and not only since a
+     * comparison that kept all. Else it may have been away for long, and live again alone on what it had.
      */
     boolean isOfThisRun(Replication.Shipment shipment) {
         return !hasKeptAll

@@ -30,7 +30,10 @@ final class HandOver {
         this.ports = ports;
     }
 
-    /** @param isLive of a replica that is not, heirs take nothing that may be stale: its disk is to be read again */
+    /**
+     * @param isLive of a replica that is not, heirs take nothing that may be stale: its disk is to be read again, and if it has such it is
+     *     never {@link #isDone done}
+     */
     void begin(PartitionState state, boolean isLive) {
         wasLive = isLive;
         isBegun = true;

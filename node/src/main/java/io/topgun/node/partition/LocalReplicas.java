@@ -28,7 +28,7 @@ public final class LocalReplicas {
 
     /** A running replica: its inbox for operations, its address for questions, where its log ends, and what it has told of that. */
     public record Live(Inbox inbox, ActorRef<PartitionReplica.Command> ref, Head head, RecentAnswers recent) {
-        /** What it would answer to who reads these maps from there, as far as that is known without a question and has no entries. */
+        /** What it would answer to who reads these maps from there, where that takes no question: they are absent, or their digests were just told. */
         public List<ReadReply> known(int partition, Set<String> maps, Cursor from) {
             List<ReadReply> ofAbsent = head.ofAbsent(partition, maps, from);
             return ofAbsent.isEmpty() && from.equals(Cursor.NOWHERE) ? recent.digests(maps) : ofAbsent;

@@ -316,8 +316,8 @@ public final class Vacancies {
         int wanted = Math.min(replicationFactor, hosts);
         boolean areSomeToCome =
                 here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace);
-        // Any other copy that is read sooner would be live with less. Where new replicas have all slots, it needs one
-        // more.
+        // Any other copy that is read sooner would be live with less.
+        // Where new replicas have all slots, the holder needs one more.
         boolean isHolderFirst = isAboutToBe && !isLive && running < wanted && isWaiting(recovery);
         if (areSomeToCome || isHolderFirst) {
             return Math.min(wanted - running, returned);

@@ -88,6 +88,19 @@ class RecentAnswersTest {
     }
 
     @Test
+    void shouldTellDigestsToNobodyWhoMayGetChanges() {
+        ReadReply told = toldDigest("m");
+        LocalReplicas.Live replica = new LocalReplicas.Live(
+                new Inbox(1, Runnable::run, () -> {}),
+                TestInbox.<PartitionReplica.Command>create().getRef(),
+                new Head(),
+                recent);
+        assertEquals(List.of(told), replica.known(3, Set.of("m"), Cursor.NOWHERE));
+        assertEquals(List.of(), replica.known(3, Set.of("m"), Cursor.START));
+        assertEquals(List.of(), replica.known(3, Set.of("m"), Cursor.at(4)));
+    }
+
+    @Test
     void shouldKeepTheDigestsOfFewMaps() {
         IntStream.rangeClosed(0, 16).forEach(i -> toldDigest("m" + i));
         assertEquals(List.of(), recent.digests(Set.of("m0")));

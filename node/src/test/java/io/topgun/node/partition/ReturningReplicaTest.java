@@ -120,6 +120,14 @@ class ReturningReplicaTest {
         assertEquals(List.of(new Entry("m", "k", fresh)), taken);
     }
 
+    /** Else one that is not live would wait in vain for its heirs to take that. */
+    @Test
+    void shouldNotCountARemovalAsRefusedThatIsForgottenAnyway() {
+        PartitionState live = Histories.state().apply(new Event.FrontierAdvanced(300));
+        List<Entry> old = List.of(new Entry("m", "gone", removed(100)), new Entry("m", "k", value(100, 1)));
+        assertEquals(1, live.arrive(old, false).stale());
+    }
+
     /** Its sibling has folded the shares of a counter without one that came late, and only here. */
     @Test
     void shouldKeepAnAdditionThatTheFoldedPartOfASiblingLacks() {

@@ -102,7 +102,8 @@ public final class RocksPersistence implements Extension {
      * no space at first. It reads all tables once: not for the thread of an actor.
      *
      * @param dir made if it is missing; whoever opens the copy has another store, with an id of its own
-     * @throws RocksStoreException if there is no whole copy; one that takes no writes any more gives none, and one that is found damaged takes none from then on
+     * @throws RocksStoreException if there is no whole copy; one that takes no writes any more gives none, and one that is found
+     *     damaged takes none from then on
      */
     public void copyTo(Path dir) {
         store.copyTo(dir);
