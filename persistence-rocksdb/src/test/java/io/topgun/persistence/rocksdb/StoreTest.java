@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -23,7 +22,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -32,17 +30,16 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 class StoreTest {
     @TempDir
     Path dir;
 
-    private static void assertReason(Reason reason, Executable action) {
+    static void assertReason(Reason reason, Executable action) {
         assertEquals(reason, assertThrows(RocksStoreException.class, action).reason());
     }
 
-    private static void assertFails(Reason reason, CompletableFuture<Void> write) {
+    static void assertFails(Reason reason, CompletableFuture<Void> write) {
         Throwable cause =
                 assertThrows(CompletionException.class, () -> await(write)).getCause();
         assertEquals(reason, assertInstanceOf(RocksStoreException.class, cause).reason());
@@ -325,53 +322,6 @@ class StoreTest {
             journal.writeTexts(2, 2); // finds the memtable full
             Awaitility.await().until(() -> !system.persistence().health().isWritable());
             assertTrue(system.persistence().failure().orElseThrow().contains("a flush or compaction"));
-        }
-    }
-
-    @Test
-    void shouldGoReadOnlyWhenARowIsDamaged() throws IOException {
-        writeDamagedRow();
-        try (TestStore store = new TestStore(dir)) {
-            assertReason(Reason.IO, () -> store.texts("p"));
-            assertFails(Reason.READ_ONLY, store.append("q", 1, "a"));
-        }
-    }
-
-    @Test
-    void shouldGiveNoCopyWhenARowIsDamagedThatNobodyHasRead(@TempDir Path copy) throws IOException {
-        writeDamagedRow();
-        try (TestStore store = new TestStore(dir)) {
-            await(store.append("q", 1, "a"));
-            assertReason(Reason.IO, () -> store.store().copyTo(copy));
-            assertFails(Reason.READ_ONLY, store.append("q", 2, "b"));
-        }
-    }
-
-    @Test
-    void shouldGoReadOnlyWhenTheDiskCannotBeRead() {
-        try (TestStore store = new TestStore(dir)) {
-            Status badSector = new Status(Status.Code.IOError, Status.SubCode.None, "Input/output error");
-            assertReason(
-                    Reason.IO,
-                    () -> store.store().read(reader -> {
-                        throw new RocksDBException(badSector);
-                    }));
-            assertFails(Reason.READ_ONLY, store.append("q", 1, "a"));
-        }
-    }
-
-    private void writeDamagedRow() throws IOException {
-        String text = "0123456789abcdefghijklmnopqrstuvwxyz";
-        try (TestStore store = new TestStore(dir)) {
-            await(store.append("p", 1, text));
-        }
-        try (Stream<Path> files = Files.list(dir.resolve("db"))) {
-            for (Path table :
-                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
-                String bytes = Files.readString(table, StandardCharsets.ISO_8859_1);
-                Files.writeString(
-                        table, bytes.replace(text, text.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
-            }
         }
     }
 
