@@ -30,6 +30,9 @@ final class Congestion {
 
     private Finding finding = Finding.NONE;
     private int looks;
+    /** In a row at which it was alone. One is not enough: a link that heals brings the news a moment before the last lane is free. */
+    private int looksAlone;
+
     private long sinceMs;
 
     /** Looks again; called once a second. */
@@ -50,9 +53,11 @@ final class Congestion {
                     .filter(node -> node.fault().isEmpty())
                     .map(node -> delays.apply(node.id()))
                     .toList();
+            boolean isAlone = areMost && ofSound.stream().anyMatch(delay -> wouldHaveBroughtNews(delay, nowMs));
+            looksAlone = isAlone ? looksAlone + 1 : 0;
             if (ofSound.isEmpty()) {
                 begin(Finding.CONGESTED, nowMs);
-            } else if (areMost && ofSound.stream().anyMatch(delay -> wouldHaveBroughtNews(delay, nowMs))) {
+            } else if (looksAlone == LOOKS_TO_BEGIN) {
                 finding = Finding.CONGESTED_ALONE;
             }
         }
@@ -62,6 +67,7 @@ final class Congestion {
     private void begin(Finding found, long nowMs) {
         finding = found;
         sinceMs = nowMs;
+        looksAlone = 0;
     }
 
     private static boolean areMostBehind(List<NodeInfo> nodes, Function<NodeId, Delay> delays) {

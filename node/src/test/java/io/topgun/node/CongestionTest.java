@@ -69,7 +69,7 @@ class CongestionTest {
     void shouldBeAloneOnlyWhenAnotherHasHadTimeToTellTheSame() {
         assertEquals(NONE, after(2, BEHIND, BEHIND));
         assertEquals(CONGESTED, after(1, BEHIND, BEHIND));
-        assertEquals(CONGESTED, after(14, BEHIND, BEHIND));
+        assertEquals(CONGESTED, after(16, BEHIND, BEHIND));
         assertEquals(CONGESTED_ALONE, after(1, BEHIND, BEHIND));
         assertEquals(CONGESTED_ALONE, after(9, FREE, FREE));
         assertEquals(NONE, after(1, FREE, FREE));
@@ -97,8 +97,17 @@ class CongestionTest {
     void shouldTakeClientsAgainWhenNobodyElseIsSoundAndWaitForNewsAnew() {
         assertEquals(CONGESTED_ALONE, after(60, BEHIND, BEHIND));
         assertEquals(CONGESTED, after(1, THE_SAME, THE_SAME));
-        assertEquals(CONGESTED, after(14, THE_SAME, BEHIND));
+        assertEquals(CONGESTED, after(16, THE_SAME, BEHIND));
         assertEquals(CONGESTED_ALONE, after(1, THE_SAME, BEHIND));
+    }
+
+    @Test
+    void shouldKeepItsClientsWhereTheNewsComesOnlyAsItsLinksHeal() {
+        Other farBehind = new Other(30_000, true, "", LIVE);
+        assertEquals(CONGESTED, after(25, farBehind, farBehind));
+        assertEquals(CONGESTED, after(2, BEHIND, farBehind));
+        assertEquals(CONGESTED, after(9, FREE, FREE));
+        assertEquals(NONE, after(1, FREE, FREE));
     }
 
     /** As after a cut, when some connections wait seconds longer for their next try than that of the heartbeats. */

@@ -226,16 +226,16 @@ final class Trial implements AutoCloseable {
     private List<String> check(Checker.Stores stores) throws InterruptedException {
         List<Observation> nodes = new ArrayList<>();
         List<String> unequal = observe(nodes);
-        boolean isLate = false;
+        List<String> late = List.of();
         while (!unequal.isEmpty() && sinceHealed().compareTo(HEALED_AT_LAST) < 0) {
-            isLate = sinceHealed().compareTo(HEALED_WITHIN) >= 0;
+            late = sinceHealed().compareTo(HEALED_WITHIN) >= 0 ? unequal : List.of();
             Thread.sleep(20);
             unequal = observe(nodes);
         }
         equal = sinceHealed();
         List<String> found = new ArrayList<>(unequal);
-        if (isLate && unequal.isEmpty()) {
-            found.add(FaultsRun.LATE + "nodes and clients were equal after " + equal + " only");
+        if (!late.isEmpty() && unequal.isEmpty()) {
+            found.add(FaultsRun.LATE + "nodes and clients were equal after " + equal + " only, and before " + late);
         }
         if (nodes.size() == grid.nodes().size()) {
             found.addAll(checker.check(clients.history().copy(), nodes, grid.isOne() ? stores : Checker.Stores.ANY));
@@ -265,14 +265,15 @@ final class Trial implements AutoCloseable {
         // first.
         boolean isMoving =
                 nodes.stream().anyMatch(node -> !node.slicesThatDiffer().isEmpty());
-        if (isMoving || !Checker.unequal(nodes).isEmpty()) {
-            found.add("unequal: the nodes are, " + HEALED_AT_LAST + " after the healing");
+        if (isMoving) {
+            found.add("unequal: a node still changes");
         }
+        found.addAll(Checker.unequal(nodes));
         for (Watcher watcher : clients.watchers()) {
             List<Observation.Slice> differing =
                     watcher.holdings().differing(nodes.get(0).digests());
             if (!differing.isEmpty()) {
-                found.add("unequal: " + HEALED_AT_LAST + " after the healing a client differs in " + differing);
+                found.add("unequal: a client differs from node 1 in " + differing);
             }
         }
         return found;
