@@ -15,6 +15,7 @@ final class Hanging {
 
     private StoreStats before = new StoreStats(0, 0, 0, 0);
     private volatile boolean hangs;
+    private boolean isAlone;
     private int looks;
 
     /** What the last look has found; on any thread. */
@@ -40,5 +41,14 @@ final class Hanging {
             looks = 0;
         }
         return hangs;
+    }
+
+    /**
+     * Called behind each look; returns whether it hangs alone. That does not begin while it seems to go on: where the disks
+     * of all have hung, another one is sound a moment earlier.
+     */
+    boolean lookAtOthers(boolean othersTakeWrites) {
+        isAlone = hangs && othersTakeWrites && (isAlone || looks == 0);
+        return isAlone;
     }
 }

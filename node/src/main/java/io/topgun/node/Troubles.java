@@ -71,7 +71,7 @@ final class Troubles {
         StoreHealth health = store.health();
         boolean hangs = disk.look(store.stats(), health.waitingWrites());
         Congestion.Finding links = network.look(view, peers::delay, NodeClock.awakeMs());
-        if (hangs && view.othersTakeWrites()) {
+        if (disk.lookAtOthers(view.othersTakeWrites())) {
             goWithoutClients(NodeInfo.HANGS, sendAway);
         } else if (links == Congestion.Finding.CONGESTED_ALONE) {
             goWithoutClients(NodeInfo.CONGESTED, sendAway);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.persistence.rocksdb.StoreStats;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HangingTest {
@@ -38,6 +39,18 @@ class HangingTest {
         assertTrue(commit(1, 100));
         assertTrue(look(0));
         assertFalse(look(0), "it goes on");
+    }
+
+    @Test
+    void shouldNotBeAloneForAnotherDiskThatGoesOnAMomentEarlier() {
+        IntStream.range(0, 5).forEach(times -> look(1));
+        assertFalse(disk.lookAtOthers(false));
+        assertTrue(commit(1, 100));
+        assertFalse(disk.lookAtOthers(true));
+        assertTrue(look(1));
+        assertTrue(disk.lookAtOthers(true), "it does not go on after all");
+        assertTrue(commit(1, 100));
+        assertTrue(disk.lookAtOthers(true), "its clients do not come and go");
     }
 
     @Test

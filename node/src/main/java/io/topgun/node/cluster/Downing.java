@@ -33,6 +33,9 @@ final class Downing {
     /** Where two would give each other up, and both end if they heard of it, one waits until the other is through. */
     private static final long GIVING_WAY_MS = 1_500;
 
+    /** Where a cut heals the others are heard one after the other, each with its next heartbeat. */
+    private static final long HEALING_MS = 2_000;
+
     /** What a node knows of another member that is not given up or let go yet. */
     enum Contact {
         REACHABLE,
@@ -61,6 +64,8 @@ final class Downing {
     private final NodeId self;
     private final long patienceMs;
     private final Map<NodeId, Long> unheardSinceMs = new HashMap<>();
+    private boolean wasMinority;
+    private long notBeforeMs = Long.MIN_VALUE;
 
     Downing(NodeId self, Duration patience) {
         this.self = self;
@@ -69,6 +74,9 @@ final class Downing {
 
     /** Takes note of the other members; those that are to be given up now. */
     List<NodeId> look(SortedMap<NodeId, Contact> others, long nowMs) {
+        if (wasMinority && unheardSinceMs.keySet().stream().anyMatch(node -> others.get(node) == Contact.REACHABLE)) {
+            notBeforeMs = nowMs + HEALING_MS;
+        }
         unheardSinceMs
                 .keySet()
                 .removeIf(node -> !others.getOrDefault(node, Contact.UNKNOWN).isUnheard());
@@ -77,13 +85,14 @@ final class Downing {
         List<NodeId> overdue = new ArrayList<>();
         others.forEach((node, contact) -> {
             if (contact.isUnheard()) {
-                long unheardMs = nowMs - unheardSinceMs.computeIfAbsent(node, first -> nowMs);
+                long dueMs = Math.max(notBeforeMs, unheardSinceMs.computeIfAbsent(node, first -> nowMs) + patienceMs);
                 boolean givesWay = isSecondHalf || (contact == Contact.INDIRECT && node.compareTo(self) < 0);
-                if (lead >= 0 && unheardMs >= patienceMs + (givesWay ? GIVING_WAY_MS : 0)) {
+                if (lead >= 0 && nowMs >= dueMs + (givesWay ? GIVING_WAY_MS : 0)) {
                     overdue.add(node);
                 }
             }
         });
+        wasMinority = lead < 0;
         return overdue;
     }
 

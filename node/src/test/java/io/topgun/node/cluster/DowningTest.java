@@ -80,6 +80,22 @@ class DowningTest {
     }
 
     @Test
+    void shouldGiveTheRestTimeToBeHeardWhenItIsCutOffNoLonger() {
+        assertEquals(List.of(), givenUpFirst(SILENT, SILENT));
+        assertEquals(List.of(), look(PATIENCE_MS + 1, REACHABLE, SILENT));
+        assertEquals(List.of(), look(PATIENCE_MS + 2_000, REACHABLE, SILENT));
+        assertEquals(List.of(3L), look(PATIENCE_MS + 2_001, REACHABLE, SILENT));
+    }
+
+    @Test
+    void shouldGiveWayToTheLowerOfTwoAlsoBehindACut() {
+        assertEquals(List.of(), givenUpFirst(SILENT, SILENT));
+        assertEquals(List.of(), look(PATIENCE_MS + 1, INDIRECT, REACHABLE));
+        assertEquals(List.of(), look(PATIENCE_MS + 3_500, INDIRECT, REACHABLE));
+        assertEquals(List.of(1L), look(PATIENCE_MS + 3_501, INDIRECT, REACHABLE));
+    }
+
+    @Test
     void shouldGiveNodesThatJoinNoVote() {
         assertEquals(List.of(), givenUpInTheEnd(SILENT, SILENT, JOINING));
     }
