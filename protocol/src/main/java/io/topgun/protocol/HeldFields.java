@@ -15,17 +15,22 @@ public final class HeldFields {
     /** To compare names one by one takes less than to search. */
     private static final int FEW = 16;
 
-    private static final HeldFields NONE = new HeldFields(new String[0], new int[0], new byte[0]);
+    /** No selection has a longer value, and there may be thousands that would each copy it. */
+    private static final int VALUE_BYTES_MAX = Limits.defaults().keyBytesMax();
+
+    private static final HeldFields NONE = new HeldFields(new String[0], new int[0], new int[0], new byte[0]);
 
     private final String[] names;
     /** Where in the items the value of each begins. */
     private final int[] places;
 
+    private final int[] ends;
     private final byte[] items;
 
-    private HeldFields(String[] names, int[] places, byte[] items) {
+    private HeldFields(String[] names, int[] places, int[] ends, byte[] items) {
         this.names = names;
         this.places = places;
+        this.ends = ends;
         this.items = items;
     }
 
@@ -46,10 +51,12 @@ public final class HeldFields {
      */
     static HeldFields of(String[] names, byte[] values) {
         int[] places = new int[names.length];
-        for (int i = 1; i < names.length; i++) {
-            places[i] = CborItems.end(values, places[i - 1]);
+        int[] ends = new int[names.length];
+        for (int i = 0; i < names.length; i++) {
+            places[i] = i == 0 ? 0 : ends[i - 1];
+            ends[i] = i == names.length - 1 ? values.length : CborItems.end(values, places[i]);
         }
-        return new HeldFields(names, places, values);
+        return new HeldFields(names, places, ends, values);
     }
 
     private static HeldFields of(byte[] value) {
@@ -59,24 +66,28 @@ public final class HeldFields {
         CborReader in = new CborReader(value);
         String[] names = new String[in.map()];
         int[] places = new int[names.length];
+        int[] ends = new int[names.length];
         for (int i = 0; i < names.length; i++) {
             names[i] = in.text();
             places[i] = in.position();
             in.skip();
+            ends[i] = in.position();
         }
-        return new HeldFields(names, places, value);
+        return new HeldFields(names, places, ends, value);
     }
 
-    /** The values of some fields, as those of {@link Selection}; empty if one of them is not there. */
+    /** The values of some fields, as those of {@link Selection}; empty if one of them is not there, or too long for any. */
     public Optional<ByteBuffer> of(List<String> fields) {
         CborWriter values = new CborWriter(32);
         int at = 0; // both are in text order
         for (String field : fields) {
             at = find(field, at);
-            if (at == names.length || items[places[at]] == CborItems.UNDEFINED) {
+            if (at == names.length
+                    || items[places[at]] == CborItems.UNDEFINED
+                    || ends[at] - places[at] > VALUE_BYTES_MAX) {
                 return Optional.empty();
             }
-            values.raw(items, places[at], CborItems.end(items, places[at]));
+            values.raw(items, places[at], ends[at]);
         }
         return Optional.of(ByteBuffer.wrap(values.toByteArray()));
     }

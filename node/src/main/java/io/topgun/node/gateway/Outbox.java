@@ -17,8 +17,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 
 /**
@@ -113,6 +115,7 @@ final class Outbox {
                 && deltas.isEmpty()
                 && !isBehind()
                 && frame.bytes().length <= deltaBytesMax
+                && !(frame.deltas().getFirst().change() instanceof Change.Omitted)
                 && !closing) {
             whole = Optional.of(frame);
         } else {
@@ -137,16 +140,26 @@ final class Outbox {
         if (deltaBytes > deltaBytesMax) {
             letGo();
             onOverflow.run();
+        } else if (delta.change() instanceof Change.Omitted) {
+            letGo(partition);
         }
     }
 
     /** Lets waiting changes go, to be read again. */
     void letGo() {
         split();
-        deltas.forEach((partition, waiting) ->
-                behind.put(partition, Cursor.at(waiting.getFirst().change().seq() - 1)));
-        deltas.clear();
-        deltaBytes = 0;
+        List.copyOf(deltas.keySet()).forEach(this::letGo);
+    }
+
+    private void letGo(int partition) {
+        behind.put(
+                partition, Cursor.at(takeDeltas(partition).getFirst().change().seq() - 1));
+    }
+
+    private List<SharedDelta> takeDeltas(int partition) {
+        List<SharedDelta> waiting = Objects.requireNonNullElse(deltas.remove(partition), List.of());
+        waiting.forEach(delta -> deltaBytes -= delta.message().length);
+        return waiting;
     }
 
     /**
@@ -156,12 +169,7 @@ final class Outbox {
      */
     void onSource(int partition, boolean compare) {
         split();
-        List<SharedDelta> waiting = deltas.remove(partition);
-        if (waiting != null) {
-            for (SharedDelta delta : waiting) {
-                deltaBytes -= delta.message().length;
-            }
-        }
+        takeDeltas(partition);
         readAgain.remove(partition);
         behind.remove(partition);
         if (compare && !closing) {
@@ -195,10 +203,12 @@ final class Outbox {
      *
      * <p>Later changes to it are kept again but not sent before {@link #readAgainDone}: a DELTA says that everything up to its number
      * is there, so none may overtake the gap.
+     *
+     * @param isHeldBack whether a partition is not to be read again yet
      */
-    Optional<Map.Entry<Integer, Cursor>> takeBehind() {
+    Optional<Map.Entry<Integer, Cursor>> takeBehind(IntPredicate isHeldBack) {
         for (Map.Entry<Integer, Cursor> gap : behind.entrySet()) {
-            if (readAgain.add(gap.getKey())) {
+            if (!isHeldBack.test(gap.getKey()) && readAgain.add(gap.getKey())) {
                 behind.remove(gap.getKey());
                 return Optional.of(Map.entry(gap.getKey(), gap.getValue()));
             }

@@ -172,6 +172,11 @@ final class Questions {
         return true;
     }
 
+    /** Whether a subscription waits for an answer of this partition to catch up. */
+    boolean isBeginning(int partition) {
+        return !isEach(question -> question.partition() != partition || !(question.purpose() instanceof Purpose.Begin));
+    }
+
     /** The question that an answer is to. */
     Optional<Question> of(ReadReply reply) {
         Asked asked = underWay.get(reply.tag());

@@ -293,7 +293,9 @@ final class Reads {
     }
 
     private boolean readBehind() {
-        Optional<Map.Entry<Integer, Cursor>> gap = outbox.takeBehind();
+        // Digests would overtake a large chunk, which then brings an entry that has left a selection.
+        Optional<Map.Entry<Integer, Cursor>> gap =
+                outbox.takeBehind(one -> !unannounced.get(one) && questions.isBeginning(one));
         gap.ifPresent(
                 one -> askBehind(one.getKey(), one.getValue(), one.getValue().seq()));
         return gap.isPresent();

@@ -26,6 +26,7 @@ final class Downlink {
     private long version;
     private BitSet partitions = new BitSet();
     private final Set<String> maps = new HashSet<>();
+    private boolean takesOmitted;
     private long number;
     private long bundleBytes;
     private long heardMs;
@@ -64,6 +65,7 @@ final class Downlink {
         partitions = new BitSet();
         want.partitions().forEach(partitions::set);
         maps.addAll(want.maps());
+        takesOmitted = want.takesOmitted();
         heardMs = nowMs;
     }
 
@@ -101,9 +103,13 @@ final class Downlink {
         if (!partitions.get(change.partition()) || !change.concerns(maps)) {
             return false;
         }
+        if (change instanceof Change.Omitted && !takesOmitted) {
+            number++; // as a bundle that is left out
+            return false;
+        }
         Forward forward = Forward.of(change);
         bundle.add(forward);
-        bundleBytes += forward.block().length;
+        bundleBytes += forward.bytes();
         return true;
     }
 

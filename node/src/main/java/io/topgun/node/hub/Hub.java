@@ -6,7 +6,6 @@ import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
-import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.partition.Change;
 import io.topgun.node.partition.InHand;
 import io.topgun.node.partition.Peers;
@@ -70,9 +69,18 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     /** What was published has waited for the rest long enough. */
     record Flush() implements Command {}
 
-    /** Another node's hub wants what changes in these maps of these partitions, and nothing else any more; of this run of the node. */
+    /**
+     * Another node's hub wants what changes in these maps of these partitions, and nothing else any more; of this run of the node. One of an
+     * earlier version does not say that it takes a {@link Change.Omitted}.
+     */
     record Want(
-            NodeId to, NodeId who, long version, List<Integer> partitions, List<String> maps, ActorRef<Command> replyTo)
+            NodeId to,
+            NodeId who,
+            long version,
+            List<Integer> partitions,
+            List<String> maps,
+            ActorRef<Command> replyTo,
+            boolean takesOmitted)
             implements Command, ClusterMessage {}
 
     /** It wants that, and the maps that it wanted under the version {@code base} but for some; answered like a {@link Still}. */
@@ -123,13 +131,11 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
 
     private record Waiting(Subscriber subscriber, long tag, Set<String> maps) {}
 
-    private record Store(long id, long incarnation) {}
-
     private final Ports ports;
     private final TimerScheduler<Command> timers;
     private final Interests interests = new Interests();
     private final Gathering gathering = new Gathering();
-    private final Map<Store, Integer> refs = new HashMap<>();
+    private final Refs refs;
     private final Map<Integer, Object> readHere = new HashMap<>();
     private final Gaps gaps;
     private final Uplinks uplinks;
@@ -138,7 +144,6 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private List<Waiting> waiting = new ArrayList<>();
     private ClusterView view;
     private SourceTable table = SourceTable.NONE;
-    private long nextEpoch;
     private final AtomicBoolean isToSettle = new AtomicBoolean();
     private boolean isHolding;
     private long holdingSinceMs;
@@ -167,8 +172,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         gaps = new Gaps(ports.grace(), ports.nowMs());
         uplinks = new Uplinks(self, me, ports.hubs(), ports.peers());
         downlinks = new Downlinks(self, ports.peers(), ports.clock());
-        NodeInfo own = view.own();
-        refs.put(new Store(own.storeId(), own.incarnation()), 0);
+        refs = new Refs(view.own());
         ports.directory().listen(seen -> settleSoon());
         ports.here().watch(partition -> settleSoon());
     }
@@ -379,11 +383,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     }
 
     private Optional<Source> source(NodeId node) {
-        return view.node(node).map(info -> {
-            int next = refs.size();
-            int ref = refs.computeIfAbsent(new Store(info.storeId(), info.incarnation()), none -> next);
-            return new Source(node, info.storeId(), info.incarnation(), ref, nextEpoch++);
-        });
+        return view.node(node).map(refs::newSource);
     }
 
     private void switchTo(Map<Integer, Optional<Source>> changed) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A change of a source together with its message, DELTA or FRONTIER, encoded once for all who get it whole.
+ * A change of a source together with its message, DELTA or FRONTIER, encoded once for all who get it whole. One that is omitted has none.
  *
  * @param parts the messages of those who get a part of it, by the maps that they want of it
  */
@@ -24,6 +24,7 @@ public record SharedDelta(Change change, Source source, byte[] message, Map<Set<
                         source,
                         MessageCodec.delta(merged.partition(), source.ref(), merged.seq(), merged.block()),
                         merged.maps().size() > 1 ? new ConcurrentHashMap<>() : Map.of());
+            case Change.Omitted omitted -> new SharedDelta(change, source, new byte[0], Map.of());
             case Change.Pruned pruned ->
                 new SharedDelta(
                         change,

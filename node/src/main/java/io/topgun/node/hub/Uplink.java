@@ -163,7 +163,7 @@ final class Uplink {
     /** A bundle has come, with its number since {@code bornThere}. */
     Arrival onForwarded(long bornThere, long number, List<Forward> changes) {
         for (Forward change : changes) {
-            untoldBytes += change.block().length;
+            untoldBytes += change.bytes();
         }
         if (born != bornThere) {
             Arrival first = begin(bornThere, number);

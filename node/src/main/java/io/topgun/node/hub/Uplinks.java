@@ -38,7 +38,7 @@ final class Uplinks {
         while (nodes.hasNext()) {
             NodeId node = nodes.next();
             if (!partitions.containsKey(node)) {
-                tell(node, new Hub.Want(node, self, ++version, List.of(), List.of(), replyTo));
+                tell(node, want(node, ++version, List.of(), List.of()));
                 nodes.remove();
             }
         }
@@ -51,6 +51,10 @@ final class Uplinks {
         });
     }
 
+    private Hub.Want want(NodeId node, long wish, List<Integer> partitions, List<String> maps) {
+        return new Hub.Want(node, self, wish, partitions, maps, replyTo, true);
+    }
+
     private <M extends Hub.Command & ClusterMessage> void tell(NodeId node, M message) {
         peers.reply(hubs.apply(node).<M>narrow(), message);
     }
@@ -59,10 +63,10 @@ final class Uplinks {
         Uplink.Wish wish = link.wish();
         List<Integer> partitions = wish.partitions().stream().boxed().toList();
         if (link.isAmendable()) {
-            Hub.Want more = new Hub.Want(node, self, wish.version(), partitions, List.copyOf(wish.added()), replyTo);
+            Hub.Want more = want(node, wish.version(), partitions, List.copyOf(wish.added()));
             tell(node, new Hub.Amend(wish.base(), more, List.copyOf(wish.removed())));
         } else {
-            tell(node, new Hub.Want(node, self, wish.version(), partitions, link.maps(), replyTo));
+            tell(node, want(node, wish.version(), partitions, link.maps()));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.topgun.node.partition;
 
-import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Selection;
 import java.util.HashSet;
@@ -30,21 +29,21 @@ public sealed interface Change {
     }
 
     /** Whether it is to be told to who wants some maps. */
-    boolean concerns(Set<String> wanted);
+    default boolean concerns(Set<String> wanted) {
+        for (String map : maps()) {
+            if (wanted.contains(map)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** Cells were merged; the block has the same cells and is shared by all who get it. */
     @SuppressWarnings("ArrayRecordComponent") // shared bytes, never changed and never compared
-    record Merged(int partition, long seq, Set<String> maps, List<Entry> entries, byte[] block) implements Change {
-        @Override
-        public boolean concerns(Set<String> wanted) {
-            for (String map : maps) {
-                if (wanted.contains(map)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-    }
+    record Merged(int partition, long seq, Set<String> maps, List<Entry> entries, byte[] block) implements Change {}
+
+    /** Too much changed in these selections to be told unasked: their readers read it again, at their own pace. */
+    record Omitted(int partition, long seq, Set<String> maps) implements Change {}
 
     /** The partition, with all its maps, was pruned at the frontier. */
     record Pruned(int partition, long seq, long frontierMs) implements Change {
@@ -59,14 +58,6 @@ public sealed interface Change {
         return event instanceof Event.FrontierAdvanced advanced
                 ? new Pruned(partition, seq, advanced.frontierMs())
                 : of(partition, seq, event.entries(), event.block());
-    }
-
-    /**
-     * What an event changes in selections. It comes in front of the event's own change and with the number before that, since who is told
-     * of both has all up to that number only once both are there.
-     */
-    static Change ofSelected(int partition, long seq, List<Entry> selected) {
-        return of(partition, seq - 1, selected, BlockCodec.toBytes(selected));
     }
 
     private static Change of(int partition, long seq, List<Entry> entries, byte[] block) {

@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Prefixes;
+import io.topgun.protocol.Selection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,6 +17,9 @@ final class Reader {
     /** Prefixes of a PICK that are looked for at a time. */
     private static final int PREFIXES_MAX = 16_384;
 
+    /** Beyond the size of a chunk, of what comes again under the names of selections: a change is not split, and is in each that has its entry. */
+    private static final long REPEATED_BYTES_MAX = 256 << 10;
+
     private final int partition;
     private final PartitionState state;
 
@@ -24,18 +28,42 @@ final class Reader {
         this.state = state;
     }
 
-    /** The changes behind a cursor if it is good, else the digests of the maps. */
+    /** The changes behind a cursor if it is good, else the digests of the maps, which are then fetched one by one. */
     void read(PartitionReplica.Read read, Consumer<ReadReply> reply) {
         if (state.isGood(read.from(), read.maps())) {
             PartitionState.Changes changes =
                     state.changesSince(read.maps(), read.from().seq(), read.bytesMax());
-            reply.accept(new ReadReply.Chunk(
-                    read.tag(), partition, changes.next(), changes.more(), changes.entries(), state.frontierMs()));
-            return;
+            if (repeatedBytes(changes.entries()) <= read.bytesMax() + REPEATED_BYTES_MAX) {
+                reply.accept(new ReadReply.Chunk(
+                        read.tag(),
+                        partition,
+                        next(read, changes),
+                        changes.more(),
+                        changes.entries(),
+                        state.frontierMs()));
+                return;
+            }
         }
         for (String map : read.maps()) {
             reply.accept(digests(read.tag(), map, 0, Prefixes.WIDTH_MAX));
         }
+    }
+
+    /** Who resumes a selection may have a position behind each chunk, so none may pass an entry that leaves meanwhile. */
+    private static Cursor next(PartitionReplica.Read read, PartitionState.Changes changes) {
+        boolean isResuming = read.from().isKept() && read.maps().stream().anyMatch(Selection::isName);
+        return isResuming ? Cursor.at(changes.next().seq()) : changes.next();
+    }
+
+    private static long repeatedBytes(List<Entry> entries) {
+        Set<String> keys = new HashSet<>();
+        long bytes = 0;
+        for (Entry entry : entries) {
+            if (Selection.isName(entry.map()) && !keys.add(entry.key())) {
+                bytes += entry.map().length() + Bounds.approximateBytes(entry.key(), entry.cell());
+            }
+        }
+        return bytes;
     }
 
     Roots roots(PartitionReplica.ReadRoots read) {

@@ -1,18 +1,58 @@
 package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
+import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What the events of a replica change in selections that are read: known only while an event is applied, told once it is published. */
 final class SelectedChanges {
+    /**
+     * So much is told of any event, and so many times its own size. An entry comes whole to each selection that it enters: one byte that is
+     * written could make gigabytes.
+     */
+    private static final long BYTES_MAX = 64 << 10;
+
+    private static final long TIMES_MAX = 8;
+
     private final Selections selections;
     /** By the number of the change. */
-    private final Map<Long, List<Entry>> untold = new HashMap<>();
+    private final Map<Long, Told> untold = new HashMap<>();
+
+    /** What one event changes in selections; of more than there is room for only their names. */
+    private static final class Told {
+        private final Set<String> names = new HashSet<>();
+        private final List<Entry> entries = new ArrayList<>();
+        private long roomBytes;
+
+        Told(Event event) {
+            roomBytes = BYTES_MAX + TIMES_MAX * event.block().length;
+        }
+
+        void add(Entry entry) {
+            names.add(entry.map());
+            if (roomBytes >= 0) {
+                roomBytes -= entry.map().length() + Bounds.wholeBytes(entry.key(), entry.cell());
+                entries.add(entry);
+            }
+        }
+
+        /**
+         * It comes in front of the event's own change and with the number before that, since who is told of both has all up to that number
+         * only once both are there.
+         */
+        Change before(int partition, long seq) {
+            return roomBytes < 0
+                    ? new Change.Omitted(partition, seq - 1, names)
+                    : new Change.Merged(partition, seq - 1, names, entries, BlockCodec.toBytes(entries));
+        }
+    }
 
     SelectedChanges(Selections selections) {
         this.selections = selections;
@@ -35,12 +75,12 @@ final class SelectedChanges {
         List<Optional<Cell>> before =
                 read.stream().map(entry -> state.cell(entry.map(), entry.key())).toList();
         state.apply(event);
-        List<Entry> told = new ArrayList<>();
+        Told told = new Told(event);
         for (int i = 0; i < read.size(); i++) {
             Entry change = read.get(i);
             selections.tell(change, before.get(i), state.cell(change.map(), change.key()), told::add);
         }
-        if (!told.isEmpty()) {
+        if (!told.names.isEmpty()) {
             untold.put(state.seq(), told);
         }
         return state;
@@ -56,9 +96,9 @@ final class SelectedChanges {
         long seq = upTo - events.size();
         for (Event event : events) {
             seq++;
-            List<Entry> told = untold.isEmpty() ? null : untold.remove(seq);
+            Told told = untold.isEmpty() ? null : untold.remove(seq);
             if (told != null) {
-                changes.add(Change.ofSelected(partition, seq, told));
+                changes.add(told.before(partition, seq));
             }
             changes.add(Change.of(partition, seq, event));
         }

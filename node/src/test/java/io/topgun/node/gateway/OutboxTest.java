@@ -99,7 +99,7 @@ class OutboxTest {
         }
         outbox.add(SharedFrame.of(many));
         assertEquals(Optional.empty(), outbox.poll(MAP));
-        assertEquals(Optional.of(Map.entry(3, Cursor.at(0))), outbox.takeBehind());
+        assertEquals(Optional.of(Map.entry(3, Cursor.at(0))), outbox.takeBehind(none -> false));
     }
 
     @Test
@@ -159,7 +159,7 @@ class OutboxTest {
             outbox.add(change(seq % 2, seq, entry("m", "k" + seq, seq)));
         }
         Map<Integer, Cursor> behind = new HashMap<>();
-        for (var one = outbox.takeBehind(); one.isPresent(); one = outbox.takeBehind()) {
+        for (var one = outbox.takeBehind(none -> false); one.isPresent(); one = outbox.takeBehind(none -> false)) {
             behind.put(one.get().getKey(), one.get().getValue());
         }
         assertEquals(Map.of(0, Cursor.at(11), 1, Cursor.at(10)), behind);
@@ -172,7 +172,7 @@ class OutboxTest {
         for (int seq = 1; seq <= 1000; seq++) {
             outbox.add(change(0, seq, entry("m", "k" + seq, seq)));
         }
-        assertEquals(Optional.of(Map.entry(0, Cursor.at(0))), outbox.takeBehind());
+        assertEquals(Optional.of(Map.entry(0, Cursor.at(0))), outbox.takeBehind(none -> false));
         outbox.add(change(0, 1001, entry("m", "k", 1)));
         assertEquals(List.of(), poll(), "a later change must not overtake the gap");
         outbox.readAgainDone(0);
@@ -184,13 +184,13 @@ class OutboxTest {
         for (int seq = 1; seq <= 1000; seq++) {
             outbox.add(change(0, seq, entry("m", "k" + seq, seq)));
         }
-        assertEquals(Optional.of(Map.entry(0, Cursor.at(0))), outbox.takeBehind());
+        assertEquals(Optional.of(Map.entry(0, Cursor.at(0))), outbox.takeBehind(none -> false));
         for (int seq = 2001; seq <= 3000; seq++) {
             outbox.add(change(0, seq, entry("m", "k" + seq, seq)));
         }
-        assertEquals(Optional.empty(), outbox.takeBehind(), "one reading of a partition at a time");
+        assertEquals(Optional.empty(), outbox.takeBehind(none -> false), "one reading of a partition at a time");
         outbox.readAgainDone(0);
-        assertEquals(Optional.of(Map.entry(0, Cursor.at(2000))), outbox.takeBehind());
+        assertEquals(Optional.of(Map.entry(0, Cursor.at(2000))), outbox.takeBehind(none -> false));
     }
 
     @Test
@@ -200,12 +200,13 @@ class OutboxTest {
         outbox.onSource(3, true);
         outbox.add(change(3, 8, entry("m", "c", 1)));
         assertEquals(List.of(new Message.Delta(4, 0, 7, List.of(entry("m", "b", 1)))), poll());
-        assertEquals(Optional.of(Map.entry(3, Cursor.NOWHERE)), outbox.takeBehind());
+        assertEquals(Optional.of(Map.entry(3, Cursor.NOWHERE)), outbox.takeBehind(none -> false));
         outbox.onSource(3, true);
-        assertEquals(Optional.of(Map.entry(3, Cursor.NOWHERE)), outbox.takeBehind(), "the reading is void too");
+        assertEquals(
+                Optional.of(Map.entry(3, Cursor.NOWHERE)), outbox.takeBehind(none -> false), "the reading is void too");
         outbox.onSource(3, false);
         outbox.add(change(3, 9, entry("m", "d", 1)));
-        assertEquals(Optional.empty(), outbox.takeBehind());
+        assertEquals(Optional.empty(), outbox.takeBehind(none -> false));
         assertEquals(List.of(new Message.Delta(3, 0, 9, List.of(entry("m", "d", 1)))), poll());
     }
 
@@ -221,7 +222,7 @@ class OutboxTest {
                 }
             }
         }
-        assertEquals(Optional.empty(), outbox.takeBehind());
+        assertEquals(Optional.empty(), outbox.takeBehind(none -> false));
         assertEquals(0, overflows);
         assertEquals(5000, received.size());
     }

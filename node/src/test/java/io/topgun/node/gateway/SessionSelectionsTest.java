@@ -4,7 +4,10 @@ import static io.topgun.node.gateway.Changes.change;
 import static io.topgun.node.gateway.Changes.entry;
 import static io.topgun.node.gateway.Changes.frame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.node.hub.SharedDelta;
+import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.protocol.Entry;
@@ -63,6 +66,30 @@ class SessionSelectionsTest {
         PartitionReplica.Read again = firstRead();
         assertEquals(Cursor.at(8), again.from());
         assertEquals(Set.of(NEW, RUNNING), again.maps());
+    }
+
+    @Test
+    void shouldReadAgainWhatWasOmittedAndLetNothingOvertakeIt() {
+        peer.session.onChanges(frame(SharedDelta.of(new Change.Omitted(0, 9, Set.of(NEW)), SessionPeer.OWN)));
+        peer.session.onChanges(frame(change(0, 10, entry(NEW, "next", 1))));
+        assertEquals(List.of(), mapsOfDeltas());
+        assertEquals(Cursor.at(8), firstRead().from());
+    }
+
+    @Test
+    void shouldNotReadAgainBeforeAChunkHasComeThatMayBringWhatHasLeftSince() {
+        peer.subscribe(2, List.of(RUNNING), Map.of());
+        peer.tellInterest(waitingForHub.getFirst());
+        PartitionReplica.Read chunk = firstRead();
+        peer.session.onChanges(frame(SharedDelta.of(new Change.Omitted(0, 9, Set.of(RUNNING)), SessionPeer.OWN)));
+        SessionPeer.Asked other = peer.asked.removeFirst(); // so there is room for a question
+        peer.session.onRead(
+                SessionPeer.chunk((PartitionReplica.Read) other.question(), other.partition(), 0, List.of()));
+        peer.pollAll();
+        assertTrue(peer.asked.stream().noneMatch(asked -> asked.partition() == 0));
+        peer.session.onRead(SessionPeer.chunk(chunk, 0, 5, List.of(entry(RUNNING, "job", 1))));
+        peer.pollAll();
+        assertTrue(peer.asked.stream().anyMatch(asked -> asked.partition() == 0));
     }
 
     @Test

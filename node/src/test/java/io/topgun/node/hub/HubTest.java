@@ -300,7 +300,7 @@ class HubTest {
         Hubs.Listener listener = a.listener(1, "m");
         hubs.settle();
         NodeId earlier = new NodeId(b.id.address(), 0);
-        b.run(new Hub.Want(earlier, a.id, 9, List.of(), List.of(), a.ref()));
+        b.run(new Hub.Want(earlier, a.id, 9, List.of(), List.of(), a.ref(), true));
         b.publish(change(3, 7, "m"));
         hubs.settle();
         assertEquals(List.of(7L), listener.seqs());
@@ -349,7 +349,7 @@ class HubTest {
         hubs.settle();
         Hubs.Listener listener = a.listener(1, "m");
         hubs.settle();
-        b.run(new Hub.Want(b.id, a.id, 1, List.of(3), List.of("before"), a.ref()));
+        b.run(new Hub.Want(b.id, a.id, 1, List.of(3), List.of("before"), a.ref(), true));
         b.publish(change(3, 7, "m"));
         hubs.settle();
         assertEquals(List.of(7L), listener.seqs());

@@ -1,6 +1,7 @@
 package io.topgun.node.hub;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.partition.Change;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** Clients with maps of their own come to a node that reads from another one. */
 class HubWishesTest {
+    private static final String SELECTION = "m?{\"f\":1}";
+
     private final Hubs hubs = new Hubs("a", "b");
     private final Hubs.Host a = hubs.host("a");
     private final Hubs.Host b = hubs.host("b");
@@ -116,7 +119,7 @@ class HubWishesTest {
         Hubs.Listener listener = comes("second");
         hubs.nowMs += 60_000;
         b.run(new Hub.Tick());
-        b.run(new Hub.Want(b.id, a.id, early, List.of(3), List.of("first"), a.ref()));
+        b.run(new Hub.Want(b.id, a.id, early, List.of(3), List.of("first"), a.ref(), true));
         hubs.settle();
         SourceTable compared = listener.sources;
         assertEquals(List.of(), forwarded("second"));
@@ -135,5 +138,38 @@ class HubWishesTest {
         b.run(without);
         assertEquals(List.of(), hubs.sent);
         assertEquals(List.of("m"), forwarded("m"));
+    }
+
+    @Test
+    void shouldForwardThatChangesWereOmitted() {
+        b.hold(3);
+        hubs.settle();
+        Hubs.Listener listener = a.listener(1, SELECTION);
+        hubs.settle();
+        Change omitted = new Change.Omitted(3, 7, Set.of(SELECTION));
+        b.publish(omitted);
+        hubs.settle();
+        assertEquals(
+                List.of(omitted),
+                listener.told.stream().map(SharedDelta::change).toList());
+    }
+
+    @Test
+    void shouldHaveANodeOfAnEarlierVersionCompareForWhatWasOmitted() {
+        b.hold(3);
+        hubs.settle();
+        Hubs.Listener listener = a.listener(1, SELECTION);
+        hubs.settle();
+        long version = ((Hub.Confirmed) hubs.sent.getLast()).version();
+        b.run(new Hub.Want(b.id, a.id, version, List.of(3), List.of(SELECTION), a.ref(), false));
+        hubs.settle();
+        Source before = listener.sources.of(3).orElseThrow();
+        b.publish(new Change.Omitted(3, 7, Set.of(SELECTION)));
+        for (int tick = 0; tick < 2; tick++) {
+            a.run(new Hub.Tick());
+            hubs.settle();
+        }
+        assertEquals(List.of(), listener.told);
+        assertFalse(before.is(listener.sources.of(3).orElseThrow()));
     }
 }

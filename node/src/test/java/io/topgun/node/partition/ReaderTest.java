@@ -3,10 +3,15 @@ package io.topgun.node.partition;
 import static io.topgun.node.partition.Histories.merged;
 import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Life;
 import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
+import io.topgun.crdt.Stamp;
+import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Prefixes;
@@ -27,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReaderTest {
     private static final int ENOUGH = 1 << 20;
+    private static final String F = "m?{\"f\":1}";
 
     private final ActorRef<ReadReply> nobody = TestInbox.<ReadReply>create().getRef();
     private final PartitionState state = Histories.filled("m", 500);
@@ -187,5 +193,36 @@ class ReaderTest {
 
     private void read(Cursor from, List<ReadReply> replies) {
         reader.read(new PartitionReplica.Read(1, Set.of("m"), from, 1_000, nobody), replies::add);
+    }
+
+    private void put(String key, int ms, int f, int bytes) {
+        byte[] values =
+                new CborWriter().integer(f).integer(1).bytes(new byte[bytes]).toByteArray();
+        state.apply(merged(
+                "m", key, FieldsCell.set(Stamp.of(ms, 0, "w"), Life.FOREVER, new String[] {"f", "g", "h"}, values)));
+    }
+
+    private ReadReply read(Cursor from, String... names) {
+        List<ReadReply> replies = new ArrayList<>();
+        reader.read(new PartitionReplica.Read(1, Set.of(names), from, 100, nobody), replies::add);
+        return replies.getFirst();
+    }
+
+    @Test
+    void shouldAnswerWithDigestsWhereALargeEntryWouldComeMoreThanOnce() {
+        put("large", 1, 1, ENOUGH);
+        assertInstanceOf(ReadReply.Chunk.class, read(Cursor.START, F, "m?{\"g\":2}"));
+        assertInstanceOf(ReadReply.Digests.class, read(Cursor.START, F, "m?{\"g\":1}"));
+    }
+
+    @Test
+    void shouldNotLetWhoResumesASelectionPassAnEntryThatLeavesBetweenTwoChunks() {
+        Cursor kept = Cursor.at(state.seq());
+        put("first", 1, 1, 200);
+        put("second", 1, 1, 200);
+        Cursor next = assertInstanceOf(ReadReply.Chunk.class, read(kept, F)).next();
+        assertInstanceOf(ReadReply.Chunk.class, read(next, F));
+        put("first", 2, 0, 200);
+        assertInstanceOf(ReadReply.Digests.class, read(next, F));
     }
 }
