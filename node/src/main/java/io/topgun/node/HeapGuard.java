@@ -32,12 +32,21 @@ final class HeapGuard {
     /** Which a node takes beside its heap: RocksDB, buffers of sockets, what the JVM needs for itself. */
     private static final long BESIDE_BYTES = 256 << 20;
 
+    /** Collectors keep some hundredths of the heap for new objects: so one collection follows the other within seconds. */
+    private static final int PRODDED_PART = 50;
+    /** Far less than what a collector takes for a large object. */
+    private static final int PROD_BYTES = 64 << 10;
+
+    private final long maxBytes;
     private final long roomBytes;
     private final long dangerBytes;
     private final Consumer<Boolean> whenChanged;
     private int above;
     private long aboveSinceMs;
-    private boolean isFull;
+    private volatile boolean isFull;
+
+    @SuppressWarnings("unused") // or a compiler would leave out what is only made to be garbage
+    private volatile byte[] garbage = {};
 
     /**
      * A guard of a heap that has room.
@@ -47,13 +56,14 @@ final class HeapGuard {
      * @param whenChanged told whether it is full, each time that changes
      */
     HeapGuard(long maxBytes, double part, Consumer<Boolean> whenChanged) {
+        this.maxBytes = maxBytes;
         this.roomBytes = (long) (maxBytes * part);
         this.dangerBytes = (roomBytes + maxBytes) / 2;
         this.whenChanged = whenChanged;
     }
 
-    /** Begins to guard this JVM's heap, of which such a part may be in use; returns how many bytes that is. */
-    static long start(double part, Consumer<Boolean> whenChanged) {
+    /** Begins to guard this JVM's heap, of which such a part may be in use. */
+    static HeapGuard start(double part, Consumer<Boolean> whenChanged) {
         long maxBytes = Runtime.getRuntime().maxMemory();
         long memoryBytes = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
                 .getTotalMemorySize(); // of the container, if it is in one
@@ -73,7 +83,22 @@ final class HeapGuard {
             ((NotificationEmitter) collector)
                     .addNotificationListener((notification, none) -> guard.on(notification, heap), null, null);
         }
-        return guard.roomBytes;
+        return guard;
+    }
+
+    /** How much of the heap may be in use. */
+    long roomBytes() {
+        return roomBytes;
+    }
+
+    /**
+     * Has collections go on while the heap is full; called once a second. Only they find that there is room again, and only new objects bring
+     * them about, of which a node that takes no writes makes next to none. {@link System#gc} would halt a large heap until its node is given up.
+     */
+    void prod() {
+        for (long bytes = 0; isFull && bytes < maxBytes / PRODDED_PART; bytes += PROD_BYTES) {
+            garbage = new byte[PROD_BYTES];
+        }
     }
 
     private void on(Notification notification, Set<String> heap) {

@@ -195,8 +195,9 @@ final class Node {
     }
 
     private void guardHeap(NodeSettings settings) {
-        long usableBytes = HeapGuard.start(settings.heapUsedMax(), directory::full);
-        KeptMemory memory = new KeptMemory(settings.dataDir().resolve("memory"), usableBytes);
+        HeapGuard guard = HeapGuard.start(settings.heapUsedMax(), directory::full);
+        vitals.repeat(guard::prod, "heap", WATCH_EVERY, blocking());
+        KeptMemory memory = new KeptMemory(settings.dataDir().resolve("memory"), guard.roomBytes());
         tellMemory(memory); // before it joins, and is given replicas
         vitals.repeat(() -> tellMemory(memory), "memory", WATCH_EVERY, blocking());
     }

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.client.LiveMap;
+import io.topgun.client.TopGunClient;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
@@ -16,8 +18,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,27 +62,66 @@ class HeapIT {
         }
     }
 
+    private static ValueCell small(Stamp stamp) {
+        return ValueCell.set(stamp, new byte[] {1}, Life.FOREVER);
+    }
+
     private static ValueCell large(Stamp stamp) {
         return ValueCell.set(stamp, LARGE, Life.FOREVER);
     }
 
+    /** Told to all of them at once, or read for all, it would be 100 MB, and as much for each copy. */
+    @Test
+    void shouldBringALargeEntryToAHundredSelectionsThatItEntersAtOnce() throws Exception {
+        try (NodeProcess node = NodeProcess.start(dir, "", "-Xmx160m");
+                TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + node.port())) {
+            LiveMap<Object> all = client.getMap("m", Object.class);
+            all.set("k", truths(127)).join();
+            for (int i = 0; i < 5; i++) {
+                all.update("k", Map.of("text" + i, "x".repeat(200_000))).join();
+            }
+            List<LiveMap<Object>> selections = new ArrayList<>();
+            for (int bits = 1; bits <= 100; bits++) {
+                selections.add(client.getMap("m", Object.class, truths(128 | bits)));
+            }
+            selections.forEach(selection -> selection.synced().join());
+            try (TopGunClient other = TopGunClient.connect("http://127.0.0.1:" + node.port())) {
+                other.getMap("m", Object.class).update("k", truths(128)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            }
+            await().atMost(PATIENCE).until(() -> selections.stream().allMatch(selection -> selection.has("k")));
+            assertEquals(all.get("k"), selections.getLast().get("k"));
+        }
+    }
+
+    /** A field for each bit that is set. */
+    private static Map<String, Boolean> truths(int bits) {
+        return BitSet.valueOf(new long[] {bits}).stream()
+                .boxed()
+                .collect(Collectors.toMap(bit -> "f" + bit, bit -> true));
+    }
+
+    /** What is tried afterwards is too little to bring collections about. */
     @Test
     @Tag("slow")
     void shouldTakeNothingButRemovalsWhileTheHeapIsFull() throws Exception {
-        try (NodeProcess node = NodeProcess.start(dir, "", "-Xmx200m")) {
+        try (NodeProcess node = NodeProcess.start(dir, "", "-Xmx600m", "-XX:-UseSerialGC", "-XX:+UseG1GC")) {
             try (RawPeer peer = RawPeer.greeted(node.port(), "w")) {
                 int frames = 0;
-                while (write(peer, frames, HeapIT::large) == 4) {
-                    frames++;
-                    assertTrue(frames < 1_000, "200 MB hold no 800 MB");
+                for (int refused = 0; refused < 200; ) { // so many that it is not full of garbage only
+                    boolean isTaken = write(peer, frames, HeapIT::large) == 4;
+                    frames += isTaken ? 1 : 0;
+                    refused = isTaken ? 0 : refused + 1;
+                    assertTrue(frames < 1_000, "600 MB hold no 800 MB");
                 }
                 int full = frames;
                 assertTrue(node.get("/status").body().contains("memory full"));
                 assertEquals(200, node.get("/health/ready").statusCode(), "it serves all there is");
-                for (int frame = 0; frame < frames; frame++) {
+                for (int frame = 0; frame < frames; frame += 2) {
                     assertEquals(4, write(peer, frame, ValueCell::remove));
                 }
-                await().atMost(PATIENCE).until(() -> write(peer, full, HeapIT::large) == 4);
+                await().atMost(PATIENCE)
+                        .pollInterval(Duration.ofSeconds(1))
+                        .until(() -> write(peer, full, HeapIT::small) == 4);
             }
             assertTrue(node.isAlive());
         }
