@@ -21,6 +21,11 @@ final class BlockReader implements CellForm.In {
         /** Whether there may be cells of a map of this name, or under that of a selection. */
         boolean takes(String map);
 
+        /** Whether one more cell may have a field of this name. */
+        default boolean takesName(String name) {
+            return true;
+        }
+
         void cell(String map, String key, Cell cell);
 
         void rejected(ErrorCode code, String text);
@@ -106,7 +111,11 @@ final class BlockReader implements CellForm.In {
 
     @Override
     public String name(CborReader in) {
-        return text(in, names, ErrorCode.INVALID_VALUE);
+        String name = text(in, names, ErrorCode.INVALID_VALUE);
+        if (!sink.takesName(name)) {
+            throw ProtocolException.decoding(ErrorCode.TOO_MANY, "Too many field names");
+        }
+        return name;
     }
 
     private static String text(CborReader in, @Nullable String[] table, ErrorCode code) {

@@ -42,12 +42,12 @@ interface CellForm {
 
         @Override
         public String writer(CborReader in) {
-            return SharedNames.INSTANCE.text(in);
+            return SharedNames.INSTANCE.textOfRow(in);
         }
 
         @Override
         public String name(CborReader in) {
-            return SharedNames.INSTANCE.text(in);
+            return SharedNames.INSTANCE.textOfRow(in);
         }
 
         @Override

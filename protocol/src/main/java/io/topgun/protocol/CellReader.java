@@ -25,7 +25,7 @@ final class CellReader {
     private @Nullable FieldsReader fields;
 
     private String key = "";
-    private String lastWriter = "";
+    private @Nullable String lastWriter;
     private ErrorCode part = ErrorCode.INVALID_VALUE;
 
     CellReader(CborReader in, CellForm.In form, Limits limits) {

@@ -65,7 +65,19 @@ public final class MessageCodec {
      * @throws ProtocolException {@code MALFORMED} if the frame is not one
      */
     public static List<Message> decode(byte[] frame, Limits limits) {
-        MessageReader reader = new MessageReader(new CborReader(frame), limits);
+        return decode(new MessageReader(new CborReader(frame), limits, false), limits);
+    }
+
+    /**
+     * Reads all messages of a client's frame. Those of a server are not looked into, as the cells that they carry have no limits.
+     *
+     * @throws ProtocolException {@code MALFORMED} if the frame is not one, {@code UNEXPECTED} if it has a message of a server
+     */
+    public static List<Message> decodeOfClient(byte[] frame, Limits limits) {
+        return decode(new MessageReader(new CborReader(frame), limits, true), limits);
+    }
+
+    private static List<Message> decode(MessageReader reader, Limits limits) {
         List<Message> messages = new ArrayList<>(1);
         int ops = 0;
         do {

@@ -18,11 +18,15 @@ final class MessageReader {
 
     private final CborReader in;
     private final Limits limits;
+    private final OpsReader ops;
+    private final boolean isOfClient;
     /** Elements of the message behind those it must have. */
     private int more;
 
-    MessageReader(CborReader in, Limits limits) {
+    MessageReader(CborReader in, Limits limits, boolean isOfClient) {
         this.in = in;
+        this.ops = new OpsReader(limits);
+        this.isOfClient = isOfClient;
         this.limits = limits;
     }
 
@@ -40,6 +44,9 @@ final class MessageReader {
         int known = known(type);
         if (length <= known) {
             throw ProtocolException.malformed("Message " + type + " of " + length + " elements");
+        }
+        if (isOfClient && known >= 0 && type >= MessageCodec.WELCOME) {
+            throw ProtocolException.decoding(ErrorCode.UNEXPECTED, "Message " + type + " is the server's to send");
         }
         more = length - 1 - known;
         Message message = known < 0 ? new Message.Unknown(type) : body((int) type);
@@ -80,7 +87,7 @@ final class MessageReader {
     private Message body(int type) {
         return switch (type) {
             case MessageCodec.HELLO -> hello();
-            case MessageCodec.OPS -> OpsReader.read(in, limits, level(), runs());
+            case MessageCodec.OPS -> ops.read(in, level(), runs());
             case MessageCodec.SUBSCRIBE -> subscribe();
             case MessageCodec.UNSUBSCRIBE -> new Message.Unsubscribe(in.natural());
             case MessageCodec.FETCH -> fetch();

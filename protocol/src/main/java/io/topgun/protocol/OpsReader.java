@@ -2,50 +2,59 @@ package io.topgun.protocol;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
-import io.topgun.crdt.FieldsCell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Reads OPS: a block whose cells get their ids from runs. */
+/** Reads the OPS of one frame: blocks whose cells get their ids from runs. */
 final class OpsReader implements BlockReader.Sink {
     /**
      * How many greatest frames the field names of all cells may fill, each with its own. A frame has every name once; but its cells go to
-     * many partitions, each of which stores and ships those of its own.
+     * many partitions, each of which stores and ships those of its own; and to put them in order takes as long as they are.
      */
     private static final int NAMES_FRAMES_MAX = 4;
 
-    private final List<Op> ops = new ArrayList<>();
-    private final List<Rejection> rejections = new ArrayList<>();
-    private final List<Run> runs;
     private final Limits limits;
+    private long nameCharsLeft;
+    private List<Op> ops = List.of();
+    private List<Rejection> rejections = List.of();
+    private List<Run> runs = List.of();
     private int run;
     private long used;
-    private long nameChars;
 
-    private OpsReader(List<Run> runs, Limits limits) {
-        this.runs = runs;
+    OpsReader(Limits limits) {
         this.limits = limits;
+        this.nameCharsLeft = (long) NAMES_FRAMES_MAX * limits.frameBytesMax();
     }
 
-    static Message read(CborReader in, Limits limits, Level level, List<Run> runs) {
+    Message read(CborReader in, Level level, List<Run> ids) {
         long count = 0;
-        for (Run run : runs) {
-            count = Math.min(count + run.count(), CborReader.NATURAL_MAX);
+        for (Run some : ids) {
+            count = Math.min(count + some.count(), CborReader.NATURAL_MAX);
         }
         if (count > limits.opsPerFrameMax()) {
             return new Message.Refused(ErrorCode.TOO_MANY, count + " operations", OptionalLong.empty());
         }
-        OpsReader sink = new OpsReader(runs, limits);
-        BlockReader.read(in, limits, sink);
-        if (sink.hasMore()) {
+        ops = new ArrayList<>();
+        rejections = new ArrayList<>();
+        runs = ids;
+        run = 0;
+        BlockReader.read(in, limits, this);
+        if (hasMore()) {
             throw ProtocolException.malformed("Fewer operations than ids");
         }
-        if (sink.nameChars > (long) NAMES_FRAMES_MAX * limits.frameBytesMax()) {
-            String text = sink.nameChars + " characters of field names, counted for each entry";
-            return new Message.Refused(ErrorCode.TOO_MANY, text, OptionalLong.empty());
-        }
-        return new Message.Ops(level, sink.ops, sink.rejections);
+        return nameCharsLeft < 0
+                ? new Message.Refused(
+                        ErrorCode.TOO_MANY,
+                        "Too many characters of field names, counted for each entry",
+                        OptionalLong.empty())
+                : new Message.Ops(level, ops, rejections);
+    }
+
+    @Override
+    public boolean takesName(String name) {
+        nameCharsLeft -= name.length();
+        return nameCharsLeft >= 0;
     }
 
     @Override
@@ -60,15 +69,6 @@ final class OpsReader implements BlockReader.Sink {
             rejected(ErrorCode.INVALID_VALUE, "An operation with a folded part");
         } else {
             ops.add(new Op(nextId(), map, key, cell));
-            countNames(cell);
-        }
-    }
-
-    private void countNames(Cell cell) {
-        if (cell instanceof FieldsCell fields) {
-            for (String name : fields.names()) {
-                nameChars += name.length();
-            }
         }
     }
 

@@ -25,9 +25,9 @@ final class SharedNames {
         final byte[] utf8;
         final String text;
 
-        Text(byte[] utf8) {
+        Text(byte[] utf8, String text) {
             this.utf8 = utf8;
-            this.text = new String(utf8, StandardCharsets.UTF_8);
+            this.text = text;
         }
     }
 
@@ -35,12 +35,24 @@ final class SharedNames {
 
     /** Next text of the reader. */
     String text(CborReader in) {
+        return text(in, false);
+    }
+
+    /**
+     * The same of a row, which spells out what a block has once. Interned, or long names, and writers that are more than the slots, would take
+     * more behind a start than before.
+     */
+    String textOfRow(CborReader in) {
+        return text(in, true);
+    }
+
+    private String text(CborReader in, boolean isInterned) {
         int length = in.textHead();
         int from = in.position();
         in.seek(from + length);
         byte[] source = in.source();
         if (length > TEXT_BYTES_MAX) {
-            return new String(source, from, length, StandardCharsets.UTF_8);
+            return decode(source, from, length, isInterned);
         }
         int hash = length;
         for (int i = from; i < from + length; i++) {
@@ -49,10 +61,15 @@ final class SharedNames {
         int slot = slot(hash);
         Text known = texts.getAcquire(slot);
         if (known == null || !Arrays.equals(known.utf8, 0, known.utf8.length, source, from, from + length)) {
-            known = new Text(Arrays.copyOfRange(source, from, from + length));
+            known = new Text(Arrays.copyOfRange(source, from, from + length), decode(source, from, length, isInterned));
             texts.setRelease(slot, known);
         }
         return known.text;
+    }
+
+    private static String decode(byte[] source, int from, int length, boolean isInterned) {
+        String text = new String(source, from, length, StandardCharsets.UTF_8);
+        return isInterned ? text.intern() : text;
     }
 
     /** The list of the first {@code count} names, which are refused if they are not in text order. */

@@ -258,9 +258,30 @@ class DecoderFuzzTest {
         assertEquals(
                 new Message.Refused(
                         ErrorCode.TOO_MANY,
-                        "4195000 characters of field names, counted for each entry",
+                        "Too many characters of field names, counted for each entry",
                         OptionalLong.empty()),
                 decoded(cell, 4_195));
+    }
+
+    @Test
+    void shouldCountTheNamesOfAllMessagesOfAFrame() {
+        FieldsCell cell = FieldsCell.update(VectorCells.OLD, new String[] {"x".repeat(1_000)}, VectorCells.cbor(1));
+        Message ops = decoded(cell, 3_000);
+        CborWriter out = new CborWriter();
+        MessageCodec.encode(ops, out);
+        MessageCodec.encode(ops, out);
+        List<Message> messages = MessageCodec.decode(out.toByteArray(), Limits.defaults());
+        assertEquals(ops, messages.getFirst());
+        assertInstanceOf(Message.Refused.class, messages.getLast());
+    }
+
+    @Test
+    void shouldNotLookIntoWhatOnlyAServerSendsIfAClientDoes() {
+        byte[] delta = MessageCodec.delta(0, 0, 1, new byte[] {0}); // no block
+        assertEquals(
+                ErrorCode.UNEXPECTED,
+                assertThrows(ProtocolException.class, () -> MessageCodec.decodeOfClient(delta, Limits.defaults()))
+                        .code());
     }
 
     private static Message decoded(Cell cell, int count) {

@@ -7,6 +7,7 @@ import io.topgun.crdt.OrCell;
 import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Shares;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import java.util.Optional;
@@ -19,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class Bounds {
     /** Greatest frames of a client that an entry may fill, with what is removed and not forgotten yet. */
     private static final int FRAMES_MAX = 4;
+
+    /** A longer name of a field counts for each entry, however many share it: their rows and digests take as much more. */
+    private static final int SHARED_NAME_MAX = 64;
+
+    /** Rows of up to so many times their block are taken for no larger than that. */
+    private static final int ROWS_BY_BLOCK = 8;
 
     private Bounds() {}
 
@@ -69,10 +76,19 @@ final class Bounds {
         long bytes = approximateBytes(key, cell);
         if (cell instanceof FieldsCell fields) {
             for (String name : fields.names()) {
-                bytes += name.length();
+                bytes += name.length() > SHARED_NAME_MAX ? 0 : name.length();
             }
         }
         return bytes;
+    }
+
+    /** What an event adds to the next snapshot, or to what is read without one: rows spell out the names that its block has once. */
+    static long unsavedBytes(Event event) {
+        long bytes = 0;
+        for (Entry entry : event.entries()) {
+            bytes += wholeBytes(entry.key(), entry.cell());
+        }
+        return Math.max(event.block().length, bytes / ROWS_BY_BLOCK);
     }
 
     /** Whether a sum of a counter is past the greatest number, where it would stop. */
@@ -94,11 +110,19 @@ final class Bounds {
     static long approximateBytes(String key, Cell cell) {
         long values = switch (cell) {
             case ValueCell value -> value.value().isPresent() ? value.value().get().length : 0;
-            case FieldsCell fields -> fields.values().length + 8L * fields.size();
+            case FieldsCell fields -> bytes(fields);
             case OrCell or -> bytes(or);
             case CounterCell counter -> 16L + 16L * counter.shares().size();
         };
         return key.length() + values + 16;
+    }
+
+    private static long bytes(FieldsCell fields) {
+        long bytes = fields.values().length;
+        for (String name : fields.names()) {
+            bytes += name.length() > SHARED_NAME_MAX ? 8 + name.length() : 8;
+        }
+        return bytes;
     }
 
     private static long bytes(OrCell or) {

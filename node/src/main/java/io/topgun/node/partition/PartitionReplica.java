@@ -184,7 +184,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     public EventHandler<PartitionState, Event> eventHandler() {
         return (state, event) -> {
             // What is read again counts too: else who is killed again and again would have more to read each time.
-            unsavedBytes += isRecovered ? 0 : event.block().length;
+            unsavedBytes += isRecovered ? 0 : Bounds.unsavedBytes(event);
             // The empty state outlives a restart after a journal failure, so it must never be the one that changes.
             PartitionState next = state == nothing ? nothing.ofSameOrigin() : state;
             return isRecovered ? selected.apply(next, event) : next.apply(event);
@@ -379,7 +379,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     /** Where few events carry much, so that what is to be read again after a kill stays bounded; and where some is forgotten, to free it. */
     @Override
     public boolean shouldSnapshot(PartitionState state, Event event, long sequenceNr) {
-        unsavedBytes += event.block().length;
+        unsavedBytes += Bounds.unsavedBytes(event);
         boolean isDue =
                 event instanceof Event.FrontierAdvanced || unsavedBytes >= settings.snapshotEveryBytes(partition);
         unsavedBytes = isDue ? 0 : unsavedBytes;
