@@ -5,6 +5,7 @@ import io.topgun.node.cluster.NodeInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * How a replica that stops sees that its heirs, the live replicas on nodes that stay, have all that anybody relies on it for.
@@ -15,6 +16,7 @@ import java.util.Map;
 final class HandOver {
     private final int partition;
     private final ReplicaPorts ports;
+    private final LiveNotes notes;
 
     /** Up to which change each heir has everything. */
     private final Map<NodeId, Long> compared = new HashMap<>();
@@ -25,9 +27,10 @@ final class HandOver {
     private boolean isBegun;
     private boolean wasLive;
 
-    HandOver(int partition, ReplicaPorts ports) {
+    HandOver(int partition, ReplicaPorts ports, LiveNotes notes) {
         this.partition = partition;
         this.ports = ports;
+        this.notes = notes;
     }
 
     /**
@@ -94,7 +97,10 @@ final class HandOver {
                 && wasLive
                 && ports.storeFault().get().isEmpty()
                 && heirs().stream().anyMatch(heir -> hasAll(heir, state));
-        return isDispensable ? List.of(new Event.HandedOver(storeId)) : List.of();
+        return isDispensable
+                ? Stream.concat(notes.last(state).stream(), Stream.of(new Event.HandedOver(storeId)))
+                        .toList()
+                : List.of();
     }
 
     private boolean hasAll(NodeId heir, PartitionState state) {

@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a live replica notes in its journal: that others rely on it again, and from time to time that they still do. So one that comes back
@@ -70,6 +71,15 @@ final class LiveNotes {
         // Once in a period: behind a stop of all, siblings that start a moment later are not to be compared for that.
         boolean isNewPeriod = nowMs / everyMs != state.liveMs() / everyMs;
         return List.of(new Event.Live(nowMs, notedOriginMs, isNewPeriod ? parted(siblings, state) : List.of()));
+    }
+
+    /**
+     * What it notes when it ends: an origin that it has taken since the last time. With its own it would keep all that it has when it is back,
+     * however long ago that was removed.
+     */
+    Optional<Event> last(PartitionState state) {
+        boolean isTaken = state.liveMs() > 0 && !state.isCopying() && state.originMs() < notedOriginMs;
+        return isTaken ? Optional.of(new Event.Live(state.liveMs(), state.originMs())) : Optional.empty();
     }
 
     /**

@@ -64,7 +64,7 @@ final class Replicator {
         this.patience = Patience.of(settings, ports.peers());
         this.patrol = new Patrol(settings.compareEvery().toMillis(), patience::isFree);
         this.notes = new LiveNotes(self.storeId(), settings.retention());
-        this.handOver = new HandOver(partition, ports);
+        this.handOver = new HandOver(partition, ports, notes);
         this.following = new Following(Recovered.NOTHING, patience);
     }
 

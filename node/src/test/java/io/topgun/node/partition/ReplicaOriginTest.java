@@ -235,4 +235,34 @@ class ReplicaOriginTest {
         replicas.settle();
         assertTrue(Histories.content(away.state).containsKey("m/meanwhile"));
     }
+
+    /** It stood in for a node that was restarted, and is needed again weeks later. */
+    @Test
+    void shouldBringNothingBackThoughItHadHandedOverSecondsAfterItsCopyWasWhole() {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine there = replicas.machines.getFirst();
+        SimulatedReplicas.Machine standIn = replicas.machines.getLast();
+        there.start();
+        there.write("gone", value(10, 1));
+        there.write("k", value(20, 1));
+        replicas.settle();
+        standIn.start();
+        replicas.deliverAll();
+        replicas.pass(2_000);
+        standIn.handOver();
+        replicas.deliverAll();
+        assertTrue(standIn.isHandedOver());
+        standIn.stop();
+        there.write("gone", removed(30));
+        for (int ms = 40; ms <= 900; ms += 20) {
+            there.write("k", value(ms, 1));
+            replicas.pass(1_000);
+        }
+        there.advanceFrontier(650);
+        standIn.start();
+        replicas.settle();
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            assertEquals(Set.of("m/k"), Histories.content(machine.state).keySet());
+        }
+    }
 }

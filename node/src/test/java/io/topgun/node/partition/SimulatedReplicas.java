@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
 /** The replicas of one partition on some nodes, their disks, and the network between them, in steps that a test chooses. */
@@ -56,9 +57,7 @@ final class SimulatedReplicas {
     record Written(long seq, Entry entry) {}
 
     SimulatedReplicas(int count) {
-        for (int i = 0; i < count; i++) {
-            machines.add(new Machine(i));
-        }
+        IntStream.range(0, count).forEach(index -> machines.add(new Machine(index)));
     }
 
     /** A node: what its disk keeps, and the replica that runs on it, if one does. */
@@ -144,6 +143,9 @@ final class SimulatedReplicas {
         }
 
         void stop() {
+            if (isHandedOver()) {
+                persist(replicator.orElseThrow().handOver().lastNote(state));
+            }
             replicator.ifPresent(Replicator::left);
             replicator = Optional.empty();
             network.messages.removeIf(message -> message.from() == this);
@@ -239,11 +241,9 @@ final class SimulatedReplicas {
         void write(List<Op> ops, Consumer<Level> whenDone) {
             long before = state.seq();
             for (Event event : turn(ops)) {
-                before++;
+                long seq = ++before;
                 if (event instanceof Event.Merged merged) {
-                    for (Entry entry : merged.entries()) {
-                        written.add(new Written(before, entry));
-                    }
+                    merged.entries().forEach(entry -> written.add(new Written(seq, entry)));
                 }
             }
             Submission submission = new Submission(1, Level.REPLICATED, all -> whenDone.accept(all.level()));
