@@ -38,6 +38,10 @@ public record NodeSettings(
     /** A scheme, a host and perhaps a port. */
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*A-Z]+");
 
+    /** The settings that can have remoting listen somewhere. */
+    private static final List<String> CLUSTER_HOSTS = List.of(
+            "topgun.cluster.host", "pekko.remote.artery.canonical.hostname", "pekko.remote.artery.bind.hostname");
+
     private static final int TOKEN_LENGTH_MIN = 12;
     private static final String SEED_TIMEOUT = "pekko.cluster.seed-node-timeout";
 
@@ -165,10 +169,8 @@ public record NodeSettings(
         }
         boolean isGuarded = config.getBoolean("topgun.cluster.network-is-private")
                 || !config.getString("topgun.cluster.tls-dir").isEmpty();
-        if (!isGuarded && !isLoopback(cluster.host())) {
-            throw new SettingsException("Refusing topgun.cluster.host " + cluster.host()
-                    + ": whoever reaches it could join. Set topgun.cluster.tls-dir, or, where only nodes can reach it,"
-                    + " topgun.cluster.network-is-private = true.");
+        if (!isGuarded) {
+            CLUSTER_HOSTS.forEach(this::refuseUnlessLoopback);
         }
         if (isLoopback(cluster.host()) && cluster.seeds().stream().anyMatch(NodeSettings::isElsewhere)) {
             throw new SettingsException(
@@ -184,6 +186,16 @@ public record NodeSettings(
         if (tokens.isEmpty() && !publicUrl.isEmpty()) {
             throw new SettingsException("Refusing topgun.http.public-url " + publicUrl
                     + " without authentication: whoever reaches the proxy reaches all data. Set topgun.auth.tokens.");
+        }
+    }
+
+    private void refuseUnlessLoopback(String setting) {
+        String host = config.getString(setting);
+        // Remoting takes <getHostAddress> and <getHostName> for those of the machine.
+        if (host.startsWith("<") || !isLoopback(host)) {
+            throw new SettingsException("Refusing " + setting + " " + host
+                    + ": whoever reaches it could join. Set topgun.cluster.tls-dir, or, where only nodes can reach it,"
+                    + " topgun.cluster.network-is-private = true.");
         }
     }
 

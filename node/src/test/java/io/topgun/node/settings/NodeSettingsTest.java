@@ -139,6 +139,16 @@ class NodeSettingsTest {
         assertEquals(1, load(withTokens).tokens().size());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"bind.hostname = 0.0.0.0", "canonical.hostname = 192.0.2.1", "bind.hostname = \"<getHostName>\""
+            })
+    void shouldNotBeOpenToNodesElsewhereBySettingsOfRemoting(String setting) throws IOException {
+        String open = "pekko.remote.artery." + setting + "\n";
+        assertTrue(refusal(open).contains("could join"));
+        load(open + "topgun.cluster.network-is-private = true");
+    }
+
     /** They would be silent, and nothing would say why. */
     @Test
     void shouldRefuseToJoinNodesThatCannotReachIt() throws IOException {
