@@ -149,6 +149,7 @@ final class Node {
         NodeMetrics.bind(registry, replicas, clock, store, directory);
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
+        NodeMetrics.bindKeys(registry, sessionSettings.access());
         space.bindTo(registry);
         guardHeap(settings);
         Ending.watch(membership, vitals);
@@ -328,7 +329,8 @@ final class Node {
                 .or(membership::whyNotJoined)
                 .or(readiness::whyNot)
                 .or(this::whyNotServing)
-                .or(locks::whyNotReady);
+                .or(locks::whyNotReady)
+                .or(sessionSettings.access()::whyNotReady);
     }
 
     private static Optional<String> fault(Optional<String> storeFailure) {

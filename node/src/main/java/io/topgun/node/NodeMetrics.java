@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.topgun.node.access.Access;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
@@ -85,6 +86,17 @@ final class NodeMetrics {
                         .mapToDouble(node -> peers.delay(node.id()).ms() / 1e3)
                         .max()
                         .orElse(0));
+    }
+
+    static void bindKeys(MeterRegistry registry, Access access) {
+        if (access.keysAge().isPresent()) {
+            new NodeMetrics(registry)
+                    .gauge(
+                            "topgun.signing.keys.age.seconds",
+                            "For how long the keys of signed tokens have not been read",
+                            access,
+                            a -> a.keysAge().orElseThrow().toSeconds());
+        }
     }
 
     /** Nodes that are connected go on with what has expired; none gets in any more. */

@@ -27,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +52,7 @@ class RightsIT {
     private Path dir;
 
     private volatile Issuer issuer;
+    private volatile boolean isProviderAway;
     private final HttpServer provider;
 
     RightsIT() throws Exception {
@@ -62,7 +64,7 @@ class RightsIT {
     void publish() {
         provider.createContext("/keys", exchange -> {
             byte[] keys = issuer.keys().toString().getBytes(UTF_8);
-            exchange.sendResponseHeaders(200, keys.length);
+            exchange.sendResponseHeaders(isProviderAway ? 503 : 200, keys.length);
             try (OutputStream body = exchange.getResponseBody()) {
                 body.write(keys);
             }
@@ -82,6 +84,7 @@ class RightsIT {
                 topgun.auth.jwt {
                   keys = "http://127.0.0.1:%d/keys"
                   issuer = "%s"
+                  connections-max = 3
                   rules = [
                     { maps = "notes:{sub}", may = write }
                     { maps = news, may = read }
@@ -178,6 +181,39 @@ class RightsIT {
                 token.set(issuer.token("ada", later));
                 write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             }
+        }
+    }
+
+    @Test
+    void shouldSendOnWhoHasTooManyConnectionsUntilOneIsGone() throws Exception {
+        Instant end = Instant.now().plus(Duration.ofHours(1));
+        String ada = issuer.token("ada", end);
+        try (NodeProcess node = start();
+                RawPeer first = new RawPeer(node.port());
+                RawPeer second = new RawPeer(node.port())) {
+            try (RawPeer third = new RawPeer(node.port())) {
+                for (RawPeer peer : List.of(first, second, third)) {
+                    peer.send(Message.Hello.of("0000000000000001", Optional.of(ada), 0, "test"));
+                    peer.expect(Message.Welcome.class);
+                }
+                assertEquals(1013, closeCode(node, ada));
+                assertEquals(1013, closeCode(node, ada), "one that was sent on makes no room");
+                assertTrue(isWelcome(node, issuer.token("bob", end)));
+            }
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> isWelcome(node, ada));
+        }
+    }
+
+    /** Or a rolling restart with a wrong address would go on until no node lets anybody in. */
+    @Test
+    void shouldNotBeReadyBeforeItHasTheKeys() throws Exception {
+        isProviderAway = true;
+        try (NodeProcess node = start()) {
+            await().atMost(PATIENCE)
+                    .until(() -> node.get("/health/ready").body().contains("topgun.auth.jwt.keys"));
+            assertTrue(isWelcome(node, OPERATOR));
+            isProviderAway = false;
+            await().atMost(PATIENCE).until(() -> node.get("/health/ready").statusCode() == 200);
         }
     }
 

@@ -84,6 +84,10 @@ final class SignedTokens {
         return algorithms;
     }
 
+    SigningKeys keys() {
+        return keys;
+    }
+
     Access.Entry judge(String token) {
         try {
             SignedJWT jwt = SignedJWT.parse(token);
@@ -96,7 +100,9 @@ final class SignedTokens {
                 return new Access.Entry.Refused("the token opens too many maps or parts of maps, each by its name");
             }
             return new Access.Entry.Granted(
-                    rights, Optional.of(claims.getExpirationTime().toInstant().plus(SKEW)));
+                    rights,
+                    Optional.of(claims.getExpirationTime().toInstant().plus(SKEW)),
+                    Optional.ofNullable(claims.getSubject()));
         } catch (ParseException e) {
             return new Access.Entry.Refused("the token is wrong");
         } catch (BadJOSEException | JOSEException e) {

@@ -48,7 +48,7 @@ final class SigningKeys {
 
     private volatile @Nullable JWKSet keys;
     private volatile long lookedMs;
-    /** When the look-up began that found what is known. */
+    /** When the look-up began that found what is known; the first one, if none has. */
     private volatile long foundMs;
 
     /** From where they come. */
@@ -92,6 +92,7 @@ final class SigningKeys {
     SigningKeys(Source source, LongSupplier nowMs) {
         this.source = source;
         this.nowMs = nowMs;
+        foundMs = nowMs.getAsLong();
         var unused = thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -99,6 +100,11 @@ final class SigningKeys {
     JWKSet now() {
         JWKSet known = keys;
         return known == null ? new JWKSet() : known;
+    }
+
+    /** For so long a key that was withdrawn may have been trusted. */
+    Duration age() {
+        return Duration.ofMillis(nowMs.getAsLong() - foundMs);
     }
 
     /**

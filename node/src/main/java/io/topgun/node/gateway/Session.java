@@ -3,7 +3,6 @@ package io.topgun.node.gateway;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.access.Access;
-import io.topgun.node.access.Rights;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.Source;
@@ -58,8 +57,7 @@ final class Session {
     private final BitSet toldStores = new BitSet();
     private SourceTable sources = SourceTable.NONE;
     private boolean greeted;
-    private Rights rights = Rights.NONE;
-    private Optional<Instant> goodUntil = Optional.empty();
+    private Access.Entry.Granted granted = Access.Entry.Granted.NOTHING;
     private Level toldLevel = Level.APPLIED;
     private Optional<Closing> closing = Optional.empty();
 
@@ -88,7 +86,7 @@ final class Session {
 
     /** When its client has to come in anew; empty: never. */
     Optional<Instant> goodUntil() {
-        return goodUntil;
+        return granted.until();
     }
 
     Optional<Closing> closing() {
@@ -130,7 +128,7 @@ final class Session {
 
     void onFrame(byte[] frame) {
         try {
-            for (Message message : MessageCodec.decode(frame, settings.limits())) {
+            for (Message message : MessageCodec.decodeOfClient(frame, settings.limits())) {
                 if (closing.isEmpty()) {
                     onMessage(message);
                 }
@@ -186,18 +184,17 @@ final class Session {
         } else if (!Stamp.isWriter(hello.writer())) {
             fail(ErrorCode.MALFORMED, "not a writer id");
         } else {
-            switch (settings.access().judge(hello.token())) {
-                case Access.Entry.Granted granted -> welcome(granted);
+            switch (settings.access().enter(hello.token())) {
+                case Access.Entry.Granted entry -> welcome(entry);
                 case Access.Entry.Refused refused -> fail(ErrorCode.UNAUTHENTICATED, refused.why());
                 case Access.Entry.Later later -> close(WebSocketFrames.TRY_AGAIN_LATER, later.why());
             }
         }
     }
 
-    private void welcome(Access.Entry.Granted granted) {
+    private void welcome(Access.Entry.Granted entry) {
         greeted = true;
-        rights = granted.rights();
-        goodUntil = granted.until();
+        granted = entry;
         Level level = host.level().get();
         toldLevel = level;
         outbox.add(new Message.Welcome(
@@ -230,7 +227,7 @@ final class Session {
     private void onOps(Message.Ops ops) {
         metrics.received(ops.ops().size());
         long stampMsMax = wallMs.getAsLong() + settings.limits().clockAheadMsMax();
-        inFlight.submit(rights.judge(ops), rights.limits(ops), stampMsMax);
+        inFlight.submit(granted.rights().judge(ops), granted.rights().limits(ops), stampMsMax);
     }
 
     void onOpsDone(OpsInFlight.Frame frame) {
@@ -264,8 +261,9 @@ final class Session {
                     subscribe.subId());
             return;
         }
-        Optional<String> forbidden =
-                subscribe.maps().stream().filter(map -> !rights.mayRead(map)).findFirst();
+        Optional<String> forbidden = subscribe.maps().stream()
+                .filter(map -> !granted.rights().mayRead(map))
+                .findFirst();
         if (forbidden.isPresent()) {
             error(ErrorCode.FORBIDDEN, "no right to read " + forbidden.get(), subscribe.subId());
             return;
@@ -392,6 +390,7 @@ final class Session {
 
     /** The connection is gone. */
     void onGone() {
+        settings.access().leave(granted);
         if (subscriptions.count() > 0) {
             grid.noInterest(subscriber, Set.copyOf(subscriptions.maps()));
         }

@@ -158,5 +158,8 @@ class SignedTokensTest {
         trouble.set("away again");
         late.look();
         assertEquals(Access.Entry.Granted.class, some.judge(token).getClass(), "with the keys from before");
+        nowMs.addAndGet(7_000);
+        late.look();
+        assertEquals(Duration.ofSeconds(7), late.age());
     }
 }
