@@ -14,8 +14,6 @@ import java.util.OptionalLong;
 
 /** Reads the messages of a frame one by one; elements behind those it knows are stepped over. */
 final class MessageReader {
-    private static final OptionalLong NOTHING = OptionalLong.empty();
-
     private final CborReader in;
     private final Limits limits;
     private final OpsReader ops;
@@ -125,7 +123,7 @@ final class MessageReader {
     }
 
     private OptionalLong frontier() {
-        return hasOptional() ? OptionalLong.of(ms()) : NOTHING;
+        return hasOptional() ? OptionalLong.of(ms()) : OptionalLong.empty();
     }
 
     private int depth() {
@@ -396,6 +394,6 @@ final class MessageReader {
     private Message error() {
         ErrorCode code = code();
         String text = in.text();
-        return new Message.Error(code, text, in.tryNothing() ? NOTHING : OptionalLong.of(in.natural()));
+        return new Message.Error(code, text, in.tryNothing() ? OptionalLong.empty() : OptionalLong.of(in.natural()));
     }
 }

@@ -172,6 +172,7 @@ final class Session {
         }
     }
 
+    /** The decoder refuses these before it reads them. */
     private void unexpected(Message message) {
         fail(ErrorCode.UNEXPECTED, message.getClass().getSimpleName() + " is the server's to send");
     }
