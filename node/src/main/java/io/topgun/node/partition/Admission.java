@@ -229,6 +229,10 @@ final class Admission {
                     ? rejection(op, ErrorCode.NOT_PERSISTED, "not yet a change of an own entry")
                     : rejection(op, ErrorCode.FORBIDDEN, "no right to make this entry so");
         }
+        if (Staleness.touchesNothing(op.delta(), state)) {
+            ErrorCode code = allowed.isRecent(op) ? ErrorCode.NOT_PERSISTED : ErrorCode.STALE;
+            return rejection(op, code, "the object that is touched is not here");
+        }
         if (isFull && !Bounds.isRemoval(state, op.delta(), joined)) {
             return rejection(op, ErrorCode.NOT_PERSISTED, "the nodes have no memory left for more than removals");
         }

@@ -1,0 +1,62 @@
+package io.topgun.node.partition;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Life;
+import io.topgun.crdt.Stamp;
+import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.Limits;
+import io.topgun.protocol.Op;
+import io.topgun.protocol.Rejection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The touch of an object has none of its fields, and must not take the place of one that has them. */
+class TouchTest {
+    private static final long NOW_MS = 1_000_000;
+    private static final long IDLE_MS = 2 * NOW_MS;
+
+    private final PartitionState state = Histories.state();
+
+    private static FieldsCell object(long ms) {
+        return FieldsCell.set(Stamp.of(ms, 0, "w"), Life.of(0, IDLE_MS, ms), new String[] {"a"}, new byte[] {1});
+    }
+
+    private static FieldsCell touch(long ms, long touchedMs) {
+        return FieldsCell.set(Stamp.of(ms, 0, "w"), Life.of(0, IDLE_MS, touchedMs), new String[0], new byte[0]);
+    }
+
+    private List<ErrorCode> refused(FieldsCell... deltas) {
+        List<Op> ops =
+                Stream.of(deltas).map(delta -> new Op(1, "m", "k", delta)).toList();
+        Apply frame = Histories.frame(ops, NOW_MS + Limits.defaults().clockAheadMsMax());
+        return state.admission(Limits.defaults(), false).decide(List.of(frame)).refused().getFirst().stream()
+                .map(Rejection::code)
+                .toList();
+    }
+
+    @Test
+    void shouldBeRefusedWhereItsObjectIsLostAsBehindARestore() {
+        assertEquals(List.of(ErrorCode.STALE), refused(touch(200, 300)));
+        state.apply(Histories.merged("m", "k", object(100)));
+        assertEquals(List.of(ErrorCode.STALE), refused(touch(200, 300)));
+    }
+
+    @Test
+    void shouldBeSentAgainWhileItsObjectMayBeOnItsWay() {
+        assertEquals(List.of(ErrorCode.NOT_PERSISTED), refused(touch(200, NOW_MS - 9_999)));
+        assertEquals(List.of(ErrorCode.STALE), refused(touch(200, NOW_MS - 10_000)));
+    }
+
+    @Test
+    void shouldBeTakenBehindItsObjectOrALaterOne() {
+        assertEquals(List.of(), refused(object(200), touch(200, 300), touch(100, 300)));
+    }
+
+    @Test
+    void shouldNotBeMistakenForAnObjectWithoutFields() {
+        assertEquals(List.of(), refused(touch(200, 200)));
+    }
+}
