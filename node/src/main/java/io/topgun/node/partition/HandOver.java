@@ -92,7 +92,7 @@ final class HandOver {
     /** What to note at the end: that nobody has to read what is left here, if an heir has everything. */
     List<Event> lastNote(PartitionState state) {
         long storeId = ports.directory().view().own().storeId();
-        boolean isNoted = state.isBlank() || state.isHandedOver(storeId);
+        boolean isNoted = state.isBlank() || state.handedOverIn() == storeId;
         boolean isDispensable = !isNoted
                 && wasLive
                 && ports.storeFault().get().isEmpty()

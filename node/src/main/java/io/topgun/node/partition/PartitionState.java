@@ -30,7 +30,7 @@ final class PartitionState {
     private long newestMs;
     /** Number of the last change that readers see, or of a later one. */
     private long seenSeq;
-    /** The store in which the last event noted that all was handed over; 0: it has not. */
+
     private long handedOverIn;
     /** Whether the last event is one that a snapshot holds, of which it does not tell what it noted. */
     private boolean isLastUnknown;
@@ -89,14 +89,14 @@ final class PartitionState {
         return newestMs;
     }
 
-    /** Whether nothing has happened in this store since live replicas elsewhere had all of this. */
-    boolean isHandedOver(long storeId) {
-        return handedOverIn == storeId;
+    /** The store in which live replicas elsewhere had all of this, if nothing has happened since; else 0. */
+    long handedOverIn() {
+        return handedOverIn;
     }
 
-    /** Whether the last event in the journal may say so. */
+    /** Whether the last event in the journal may say so of a store. */
     boolean mayBeNotedHandedOver(long storeId) {
-        return isHandedOver(storeId) || (isLastUnknown && !isBlank());
+        return handedOverIn == storeId || (isLastUnknown && !isBlank());
     }
 
     /** Who has all up to this change has all there is. */

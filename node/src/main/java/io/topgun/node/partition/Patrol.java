@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Whose turn it is to be compared with: every live sibling when one has gone or become live, and from time to time those whose links are
- * free; first who asks for it.
+ * Whose turn it is to be compared with: every live sibling when one has gone, hangs or has become live, and from time to time those
+ * whose links are free; first who asks for it.
  */
 final class Patrol {
     private final long everyMs;
@@ -30,9 +30,10 @@ final class Patrol {
 
     /** The siblings are these from now on. One that has only come has brought nothing yet, and needs the processors to catch up. */
     void siblings(List<Sibling> now) {
-        boolean isAsBefore =
-                now.containsAll(running) && now.stream().filter(Sibling::isLive).allMatch(live::contains);
-        live = now.stream().filter(Sibling::isLive).toList();
+        List<Sibling> answering =
+                now.stream().filter(one -> one.isLive() && !one.hangs()).toList();
+        boolean isAsBefore = now.containsAll(running) && live.containsAll(answering);
+        live = answering;
         running = now.stream().filter(Sibling::isRunning).toList();
         asking.retainAll(running.stream().map(Sibling::id).toList());
         if (!isAsBefore) {

@@ -8,18 +8,23 @@ enum Recovered {
     NOTHING,
     /** It began with nothing, and has not caught up with anybody since. */
     PART,
-    /** The partition as it was longer ago than the retention: with entries that others may have removed, and forgotten that. */
+    /**
+     * The partition as it was longer ago than the retention, with entries that others may have removed, and forgotten that; or what a backup
+     * has of one that had moved to other nodes before.
+     */
     OLD_COPY,
     COPY;
 
-    static Recovered of(PartitionState state, long nowMs, Duration retention) {
+    static Recovered of(PartitionState state, long storeId, long nowMs, Duration retention) {
         if (state.isBlank()) {
             return NOTHING;
         }
         if (state.isCopying()) {
             return PART;
         }
-        return state.liveMs() > 0 && nowMs - state.liveMs() > retention.toMillis() ? OLD_COPY : COPY;
+        boolean isRestoredLeftover = state.handedOverIn() != 0 && state.handedOverIn() != storeId;
+        boolean isOld = state.liveMs() > 0 && nowMs - state.liveMs() > retention.toMillis();
+        return isRestoredLeftover || isOld ? OLD_COPY : COPY;
     }
 
     /** What the replica is until it is live. */

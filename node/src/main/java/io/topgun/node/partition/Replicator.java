@@ -70,13 +70,14 @@ final class Replicator {
 
     /** The replica has recovered; the listener is told what it is now, and whenever that changes. */
     void recovered(PartitionState state, Consumer<ReplicaState> listener) {
-        following = following.again(Recovered.of(state, ports.clock().nowMs(), settings.retention()));
+        long nowMs = ports.clock().nowMs();
+        following = following.again(Recovered.of(state, self.storeId(), nowMs, settings.retention()));
         comparison = Optional.empty();
         arrived.clear();
         siblings = List.of();
         patrol.siblings(siblings);
         areAllKnown = false;
-        notes.recovered(state, ports.clock().nowMs());
+        notes.recovered(state, nowMs);
         onState = listener;
         onState.accept(following.own());
         shipping.restart(state.seq());

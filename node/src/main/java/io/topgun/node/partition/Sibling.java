@@ -8,15 +8,25 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Another node that has a partition, running or on its disk; one that cannot be reached may still have what others lack. */
-record Sibling(NodeId id, long storeId, long incarnation, ReplicaState state, boolean isReachable) {
+/**
+ * Another node that has a partition, running or on its disk; one that cannot be reached may still have what others lack.
+ *
+ * @param hangs whether it waits for its disk, and ships nothing meanwhile
+ */
+record Sibling(NodeId id, long storeId, long incarnation, ReplicaState state, boolean isReachable, boolean hangs) {
     /** All of a partition, each partition beginning with another: who asks the first for much asks them all. */
     static List<Sibling> of(ClusterView view, int partition) {
         List<Sibling> siblings = new ArrayList<>();
         for (NodeInfo node : view.nodes()) {
             ReplicaState state = node.replicas().of(partition);
             if (state != ReplicaState.ABSENT && !node.id().equals(view.self())) {
-                siblings.add(new Sibling(node.id(), node.storeId(), node.incarnation(), state, node.isReachable()));
+                siblings.add(new Sibling(
+                        node.id(),
+                        node.storeId(),
+                        node.incarnation(),
+                        state,
+                        node.isReachable(),
+                        node.fault().equals(NodeInfo.HANGS)));
             }
         }
         Collections.rotate(siblings, partition);

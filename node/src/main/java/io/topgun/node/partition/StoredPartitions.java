@@ -47,7 +47,13 @@ public final class StoredPartitions {
         if (found.isEmpty()) {
             LOG.info("The store in {} is empty", dir.toAbsolutePath());
         } else if (store.incarnation() == 1) {
-            LOG.info("The store in {} was marked as restored, and is another store from now on", dir.toAbsolutePath());
+            LOG.info(
+                    "The store in {} was marked as restored, and is another store from now on; it has something of {} of {} partitions",
+                    dir.toAbsolutePath(),
+                    found.values().stream()
+                            .filter(state -> state != ReplicaState.ABSENT)
+                            .count(),
+                    Partitions.COUNT);
         }
     }
 
@@ -104,6 +110,6 @@ public final class StoredPartitions {
         if (state.isBlank()) {
             return ReplicaState.ABSENT;
         }
-        return isRecovered && state.isHandedOver(storeId) ? ReplicaState.HANDED_OVER : ReplicaState.STORED;
+        return isRecovered && state.handedOverIn() == storeId ? ReplicaState.HANDED_OVER : ReplicaState.STORED;
     }
 }

@@ -1,10 +1,12 @@
 package io.topgun.node.partition;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.ReplicaState;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +18,8 @@ class PrecedenceTest {
     private final Precedence precedence = new Precedence(new Patience(AGAIN_MS, 900_000, node -> 0));
 
     private void siblingIs(ReplicaState state, long afterMs) {
-        precedence.siblings(List.of(new Sibling(new NodeId("a", 1), 1, 1, state, true)), true, START_MS + afterMs);
+        precedence.siblings(
+                List.of(new Sibling(new NodeId("a", 1), 1, 1, state, true, false)), true, START_MS + afterMs);
     }
 
     private boolean isFirst(long afterMs) {
@@ -39,6 +42,15 @@ class PrecedenceTest {
         siblingIs(ReplicaState.RETURNING, 22_000);
         assertFalse(isFirst(20_000 + AGAIN_MS - 1));
         assertTrue(isFirst(20_000 + AGAIN_MS));
+    }
+
+    @Test
+    void shouldTakeWhatABackupHasOfAPartitionThatHadMovedForAnOldCopy() {
+        PartitionState state = Histories.state().apply(Histories.lasting("m", 1));
+        assertEquals(Recovered.COPY, Recovered.of(state, 2, START_MS, Duration.ofDays(30)));
+        state.apply(new Event.HandedOver(1));
+        assertEquals(Recovered.COPY, Recovered.of(state, 1, START_MS, Duration.ofDays(30)));
+        assertEquals(Recovered.OLD_COPY, Recovered.of(state, 2, START_MS, Duration.ofDays(30)));
     }
 
     @Test

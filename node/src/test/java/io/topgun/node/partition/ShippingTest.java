@@ -38,7 +38,7 @@ class ShippingTest {
 
     private void siblings(NodeId... live) {
         shipping.siblings(Stream.of(live)
-                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true))
+                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true, false))
                 .toList());
     }
 
