@@ -43,20 +43,22 @@ final class Downing {
         JOINING,
         /** This node does not send it heartbeats, as each does to nine others only, and it has not seen the latest gossip. */
         UNKNOWN,
-        /** This node does not hear it, but it takes part in the gossip by way of others. */
+        /** This node does not hear it, but it takes part in the gossip by way of others; it has joined later than this one. */
         INDIRECT,
+        /** The same of one that has joined before this one: what keeps two apart is more likely to lie with who came last. */
+        INDIRECT_OLDER,
         /** This node hears neither it nor of it. */
         SILENT;
 
         boolean isUnheard() {
-            return this == INDIRECT || this == SILENT;
+            return this == INDIRECT || this == INDIRECT_OLDER || this == SILENT;
         }
 
         int vote() {
             return switch (this) {
                 case REACHABLE -> 1;
                 case JOINING -> 0;
-                case UNKNOWN, INDIRECT, SILENT -> -1;
+                case UNKNOWN, INDIRECT, INDIRECT_OLDER, SILENT -> -1;
             };
         }
     }
@@ -86,7 +88,7 @@ final class Downing {
         others.forEach((node, contact) -> {
             if (contact.isUnheard()) {
                 long dueMs = Math.max(notBeforeMs, unheardSinceMs.computeIfAbsent(node, first -> nowMs) + patienceMs);
-                boolean givesWay = isSecondHalf || (contact == Contact.INDIRECT && node.compareTo(self) < 0);
+                boolean givesWay = isSecondHalf || contact == Contact.INDIRECT_OLDER;
                 if (lead >= 0 && nowMs >= dueMs + (givesWay ? GIVING_WAY_MS : 0)) {
                     overdue.add(node);
                 }
@@ -136,7 +138,8 @@ final class Downing {
     private static Contact contact(Cluster cluster, CurrentClusterState state, Member member) {
         boolean isGossiping = state.getSeenBy().contains(member.address());
         if (!cluster.failureDetector().isAvailable(member.address())) {
-            return isGossiping ? Contact.INDIRECT : Contact.SILENT;
+            Contact indirect = member.isOlderThan(cluster.selfMember()) ? Contact.INDIRECT_OLDER : Contact.INDIRECT;
+            return isGossiping ? indirect : Contact.SILENT;
         }
         if (!isGossiping && !cluster.failureDetector().isMonitoring(member.address())) {
             return Contact.UNKNOWN;

@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import static io.topgun.node.cluster.Downing.Contact.INDIRECT;
+import static io.topgun.node.cluster.Downing.Contact.INDIRECT_OLDER;
 import static io.topgun.node.cluster.Downing.Contact.JOINING;
 import static io.topgun.node.cluster.Downing.Contact.REACHABLE;
 import static io.topgun.node.cluster.Downing.Contact.SILENT;
@@ -88,11 +89,11 @@ class DowningTest {
     }
 
     @Test
-    void shouldGiveWayToTheLowerOfTwoAlsoBehindACut() {
+    void shouldGiveWayToTheOlderOfTwoAlsoBehindACut() {
         assertEquals(List.of(), givenUpFirst(SILENT, SILENT));
-        assertEquals(List.of(), look(PATIENCE_MS + 1, INDIRECT, REACHABLE));
-        assertEquals(List.of(), look(PATIENCE_MS + 3_500, INDIRECT, REACHABLE));
-        assertEquals(List.of(1L), look(PATIENCE_MS + 3_501, INDIRECT, REACHABLE));
+        assertEquals(List.of(), look(PATIENCE_MS + 1, INDIRECT_OLDER, REACHABLE));
+        assertEquals(List.of(), look(PATIENCE_MS + 3_500, INDIRECT_OLDER, REACHABLE));
+        assertEquals(List.of(1L), look(PATIENCE_MS + 3_501, INDIRECT_OLDER, REACHABLE));
     }
 
     @Test
@@ -107,9 +108,9 @@ class DowningTest {
     }
 
     @Test
-    void shouldGiveUpTheHigherOfTwoThatCannotReachEachOtherFirst() {
-        assertEquals(List.of(3L), givenUpFirst(INDIRECT, INDIRECT, REACHABLE, REACHABLE));
-        assertEquals(List.of(1L, 3L), look(RESOLVER_MS - 1, INDIRECT, INDIRECT, REACHABLE, REACHABLE));
+    void shouldGiveUpTheYoungerOfTwoThatCannotReachEachOtherFirst() {
+        assertEquals(List.of(1L), givenUpFirst(INDIRECT, INDIRECT_OLDER, REACHABLE, REACHABLE));
+        assertEquals(List.of(1L, 3L), look(RESOLVER_MS - 1, INDIRECT, INDIRECT_OLDER, REACHABLE, REACHABLE));
     }
 
     /** Red without {@link Downing}, and red with {@code down-all-when-unstable}. */
