@@ -9,6 +9,7 @@ import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterStatus;
 import io.topgun.node.cluster.DistributedDirectory;
+import io.topgun.node.cluster.KeptAddress;
 import io.topgun.node.cluster.KeptMemory;
 import io.topgun.node.cluster.KeptPort;
 import io.topgun.node.cluster.Membership;
@@ -44,6 +45,7 @@ import io.topgun.node.partition.SipHash;
 import io.topgun.node.partition.StoredPartitions;
 import io.topgun.node.placement.SlotKeeper;
 import io.topgun.node.placement.Vacancies;
+import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.settings.NodeSettings;
 import io.topgun.node.settings.SettingsException;
 import io.topgun.node.vitals.Vitals;
@@ -190,9 +192,16 @@ final class Node {
         // The port first: a node that cannot listen should say so before it recovers anything.
         return new HttpServer(sync, routes, settings.connectionsMax())
                 .bind(system, settings.httpHost(), settings.httpPort())
-                .thenCompose(
-                        http -> found.thenAcceptAsync(stored -> begin(settings, http, stored, peers, hub), blocking())
-                                .thenCompose(begun -> whenServing(http)));
+                .thenCompose(http -> found.thenComposeAsync(stored -> whenFound(settings, stored), blocking())
+                        .thenAcceptAsync(stored -> begin(settings, http, stored, peers, hub), blocking())
+                        .thenCompose(begun -> whenServing(http)));
+    }
+
+    /** May block: it looks up a name. */
+    private <T> CompletionStage<T> whenFound(NodeSettings settings, T result) {
+        ClusterSettings cluster = settings.cluster();
+        KeptAddress address = KeptAddress.of(settings.dataDir().resolve("cluster-address"), cluster.host());
+        return membership.whenFound(cluster, seeds, address).thenApply(found -> result);
     }
 
     private void guardHeap(NodeSettings settings) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +50,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
 
     private static final long FORGOTTEN_MS = 20_000;
 
+    /** For so long one that has left is called on by its name, as it waits for that where it is back at another address: {@link Move}. */
+    private static final long EXPECTED_MS = 600_000;
+
     /** What the nodes tell each other and themselves. */
     public sealed interface Command {}
 
@@ -60,8 +64,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
      * One node tells another who is in its cluster.
      *
      * @param isAnswer whether it was told the same before
+     * @param to the address of the node that is meant, whose name may still stand for what another one has by now
      */
-    record Sighting(NodeId who, List<NodeId> members, boolean isAnswer) implements Command {}
+    record Sighting(NodeId who, List<NodeId> members, boolean isAnswer, String to) implements Command {}
 
     /** Since when a node of another cluster has been seen, and when it was last. */
     private record Contact(long sinceMs, long lastMs) {}
@@ -70,6 +75,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     private final Consumer<Set<String>> onGreater;
     private final KnownNodes known;
     private final Map<NodeId, Contact> contacts = new HashMap<>();
+    /** When those with names were last seen to leave, by their addresses. */
+    private final Map<String, Long> leftMs = new HashMap<>();
+
     private ClusterView view;
 
     /**
@@ -119,6 +127,13 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     private void onView(ClusterView now) {
         known.see(now);
         view = now;
+        for (NodeInfo node : now.nodes()) {
+            if (node.isLeaving() && node.id().hasName() && !node.id().equals(now.self())) {
+                leftMs.put(node.id().address(), NodeClock.awakeMs());
+            } else {
+                leftMs.remove(node.id().address());
+            }
+        }
     }
 
     /** Whether this node is up and knows all members: one that its sightings left out would end. */
@@ -133,10 +148,12 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     private void call() {
         long nowMs = NodeClock.awakeMs();
         contacts.values().removeIf(contact -> nowMs - contact.lastMs() > FORGOTTEN_MS);
+        leftMs.values().removeIf(sinceMs -> nowMs - sinceMs > EXPECTED_MS);
         if (isMember()) {
-            Stream.concat(known.missing(view).stream(), neighbours(view.self(), members()))
-                    .distinct()
-                    .forEach(address -> tell(address, false));
+            Set<String> addresses = new HashSet<>(known.missing(view));
+            addresses.addAll(leftMs.keySet());
+            neighbours(view.self(), members()).forEach(addresses::add);
+            addresses.forEach(address -> tell(address, false));
         }
     }
 
@@ -157,7 +174,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     private void tell(String address, boolean isAnswer) {
         Adapter.toClassic(getContext())
                 .actorSelection(address + "/system/nobody")
-                .tell(new Sighting(view.self(), members(), isAnswer), ActorRef.noSender());
+                .tell(new Sighting(view.self(), members(), isAnswer, address), ActorRef.noSender());
     }
 
     private void onSighting(Sighting sighting) {

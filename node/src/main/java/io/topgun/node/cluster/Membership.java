@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -19,6 +20,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -49,6 +51,19 @@ public final class Membership {
 
     static String hostPort(Address address) {
         return NodeId.hostPort(address.toString());
+    }
+
+    /** Completes when this node may {@link #join}: at once, but behind a {@link Move}. */
+    public CompletionStage<Void> whenFound(ClusterSettings settings, Seeds seeds, KeptAddress address) {
+        CompletionStage<Boolean> known = CompletableFuture.completedFuture(true);
+        if (address.hasMoved() && seeds.knowsOtherThan(address())) {
+            LOG.info(
+                    "{} stands for another address now: this node waits up to {} s for all members to find it there",
+                    settings.host(),
+                    settings.nameTimeout().toSeconds());
+            known = Move.whenKnown(system, settings.nameTimeout());
+        }
+        return known.thenRunAsync(address::keep, system.dispatchers().lookup(DispatcherSelector.blocking()));
     }
 
     /**

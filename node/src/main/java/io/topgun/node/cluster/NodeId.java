@@ -1,5 +1,6 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.settings.ClusterSettings;
 import org.apache.pekko.cluster.UniqueAddress;
 
 /**
@@ -22,6 +23,11 @@ public record NodeId(String address, long uid) implements Comparable<NodeId> {
     /** Where a node of such an address is. */
     public static String hostPort(String address) {
         return address.substring(address.indexOf('@') + 1);
+    }
+
+    /** Whether it is found through a name service. */
+    boolean hasName() {
+        return ClusterSettings.isName(hostPort().substring(0, hostPort().lastIndexOf(':')));
     }
 
     /** As records are compared, but the uid first: it differs nearly always, and its hash needs no look at the address. */

@@ -51,6 +51,11 @@ public final class Seeds {
         return !kept.isEmpty() || !greater.isEmpty();
     }
 
+    /** Whether it knows of a node at another {@code host:port}. */
+    synchronized boolean knowsOtherThan(String self) {
+        return !greater.isEmpty() || kept.keySet().stream().anyMatch(member -> !member.equals(self));
+    }
+
     /** What each member had, this node too, as {@code host:port}, when the cluster was last seen whole. */
     public synchronized Map<String, Replicas> kept() {
         return Map.copyOf(kept);

@@ -39,7 +39,7 @@ public final class SightingSerializer extends SerializerWithStringManifest {
         write(sighting.who(), out);
         out.array(sighting.members().size());
         sighting.members().forEach(member -> write(member, out));
-        return out.bool(sighting.isAnswer()).toByteArray();
+        return out.bool(sighting.isAnswer()).text(sighting.to()).toByteArray();
     }
 
     private static void write(NodeId node, CborWriter out) {
@@ -57,9 +57,11 @@ public final class SightingSerializer extends SerializerWithStringManifest {
         for (int left = in.array(); left > 0; left--) {
             members.add(read(in));
         }
-        Sighting sighting = new Sighting(who, members, in.bool());
+        String self = system.provider().getDefaultAddress().toString();
+        // An earlier version does not say whom it means.
+        Sighting sighting = new Sighting(who, members, in.bool(), in.atEnd() ? self : in.text());
         // Remoting has not looked yet whether it is of another cluster, which knew a node at this address.
-        if (who.address().startsWith("pekko://" + system.name() + "@")) {
+        if (sighting.to().equals(self) && who.address().startsWith("pekko://" + system.name() + "@")) {
             system.getEventStream().publish(sighting);
         }
         return sighting;

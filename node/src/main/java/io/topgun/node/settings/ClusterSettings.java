@@ -10,6 +10,7 @@ import java.util.List;
  * @param name of the cluster: nodes of another one are not heard
  * @param port 0 takes a free one
  * @param seeds nodes to join, as {@code host:port}; with none the node begins a cluster of its own
+ * @param nameTimeout how long a node whose name stands for a new address waits for the others to find it there
  * @param replicas of each partition, where there are as many nodes
  * @param grace how long a node may be away before its replicas are made anew elsewhere
  * @param recoveryTimeout how long a partition that no node here has waits for those that had it
@@ -21,6 +22,7 @@ public record ClusterSettings(
         String host,
         int port,
         List<String> seeds,
+        Duration nameTimeout,
         int replicas,
         Duration grace,
         Duration recoveryTimeout,
@@ -56,8 +58,12 @@ public record ClusterSettings(
 
     /** Whether this is the first of the seeds, and others find it through a name service. */
     boolean isFirstSeedByName() {
-        boolean isName = !host.equals("localhost") && !host.matches("[0-9.]+|.*:.*");
-        return isName && seeds.indexOf(host + ":" + port) == 0;
+        return isName(host) && seeds.indexOf(host + ":" + port) == 0;
+    }
+
+    /** Whether a host is a name that may come to stand for another address. */
+    public static boolean isName(String host) {
+        return !host.equals("localhost") && !host.matches("[0-9.]+|.*:.*");
     }
 
     static ClusterSettings of(Config cluster) {
@@ -66,6 +72,7 @@ public record ClusterSettings(
                 cluster.getString("host"),
                 NodeSettings.port(cluster, "topgun.cluster.port"),
                 cluster.getStringList("seeds"),
+                cluster.getDuration("name-timeout"),
                 cluster.getInt("replicas"),
                 cluster.getDuration("grace"),
                 cluster.getDuration("recovery-timeout"),

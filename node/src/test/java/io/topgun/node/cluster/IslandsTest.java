@@ -14,9 +14,11 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.PoisonPill;
@@ -32,7 +34,6 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RARP;
-import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
@@ -155,7 +156,8 @@ class IslandsTest {
         // Its own calls would name the other one.
         Adapter.toClassic(first).actorSelection("/system/islands").tell(PoisonPill.getInstance(), ActorRef.noSender());
         await().atMost(PATIENCE).until(() -> {
-            asleep.eventStream().tell(new EventStream.Publish<>(new Islands.Sighting(caller, List.of(caller), false)));
+            asleep.eventStream()
+                    .tell(new EventStream.Publish<>(new Sighting(caller, List.of(caller), false, address(asleep))));
             return asleep.getWhenTerminated().toCompletableFuture().isDone();
         });
         assertEquals(Set.of(), greater);
@@ -275,20 +277,24 @@ class IslandsTest {
 
     /** As from a node that has talked to an earlier one at this address, and so needs no answer to its handshake. */
     @Test
-    void shouldPassOnOnlySightingsOfItsOwnCluster() {
+    void shouldPassOnOnlySightingsOfItsOwnClusterThatAreMeantForIt() {
         ActorSystem<Object> node = start(1);
         TestProbe<Sighting> probe = TestProbe.create(node);
         Adapter.toClassic(node).getEventStream().subscribe(Adapter.toClassic(probe.getRef()), Sighting.class);
         NodeId foreign = new NodeId("pekko://staging@127.0.0.2:7270", 2);
-        Sighting own = new Sighting(node(3), List.of(node(3), node(4)), true);
-        Serialization serialization = SerializationExtension.get(Adapter.toClassic(node));
-        for (Sighting sighting : List.of(new Sighting(foreign, List.of(foreign), false), own)) {
-            Serializer serializer = serialization.findSerializerFor(sighting);
-            String manifest = Serializers.manifestFor(serializer, sighting);
-            serialization
-                    .deserialize(serializer.toBinary(sighting), serializer.identifier(), manifest)
-                    .get();
-        }
+        List<NodeId> members = List.of(node(3), node(4));
+        Sighting own = new Sighting(node(3), members, true, address(node));
+        Serializer serializer =
+                SerializationExtension.get(Adapter.toClassic(node)).findSerializerFor(own);
+        Consumer<byte[]> read =
+                bytes -> ((SightingSerializer) serializer).fromBinary(bytes, Serializers.manifestFor(serializer, own));
+        read.accept(serializer.toBinary(new Sighting(foreign, List.of(foreign), false, address(node))));
+        read.accept(serializer.toBinary(new Sighting(node(3), members, true, "pekko://topgun@topgun-1:7270")));
+        read.accept(serializer.toBinary(own));
+        probe.expectMessage(own);
+        // That of an earlier version ends before the address, which takes one byte where it is empty.
+        byte[] bytes = serializer.toBinary(new Sighting(node(3), members, true, ""));
+        read.accept(Arrays.copyOf(bytes, bytes.length - 1));
         probe.expectMessage(own);
     }
 

@@ -36,7 +36,16 @@ abstract class SeenNodes {
         Duration grace = Duration.ofMillis(GRACE_MS);
         return new Vacancies(
                 new ClusterSettings(
-                        "topgun", "127.0.0.1", 0, List.of(), 3, grace, Duration.ofMillis(RECOVERY_MS), grace, grace),
+                        "topgun",
+                        "127.0.0.1",
+                        0,
+                        List.of(),
+                        grace,
+                        3,
+                        grace,
+                        Duration.ofMillis(RECOVERY_MS),
+                        grace,
+                        grace),
                 new Holders(last),
                 0);
     }

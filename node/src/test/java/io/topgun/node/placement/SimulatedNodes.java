@@ -100,6 +100,7 @@ final class SimulatedNodes {
                 "127.0.0.1",
                 0,
                 List.of(),
+                grace,
                 replicas,
                 grace,
                 Duration.ofSeconds(900),
