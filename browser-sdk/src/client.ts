@@ -264,7 +264,7 @@ export class TopGunClient implements Client {
   #adopt(isAgain = false): void {
     this.#adopted = this.#adopted.then(() =>
       this.#sender.bases.search(() =>
-        this.#storage.adoptFrom((store, writer) => this.#sender.adopt(store, writer), isAgain),
+        this.#storage.adoptFrom((...from) => this.#sender.adopt(...from), isAgain),
       ),
     );
   }

@@ -1,7 +1,7 @@
 import type { Replica } from './replica.ts';
 
-/** The longest a timer can wait. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
+/** A timer stands still while its machine sleeps. */
+const TIMER_MAX_MS = 15_000;
 
 /** Tells listeners what happened: once for everything that one frame or one turn of the application did. */
 export class Notices {

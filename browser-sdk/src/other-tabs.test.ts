@@ -1,9 +1,13 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { live, openOfflineTab, openTab, peer } from '../test/support/clients.ts';
+import { connect, live, openOfflineTab, openTab, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
+import { merge, viewOf } from './cell.ts';
+import type { TopGunClient } from './client.ts';
+import { IndexedDbStore } from './indexeddb-store.ts';
 import { partitionOf } from './partition.ts';
 import type { StoredOp } from './store.ts';
+import type { Value } from './value.ts';
 
 /** Another key of the same partition. */
 function keyBeside(key: string): string {
@@ -122,5 +126,64 @@ describe('tabs of one browser', () => {
     peer.script = (message) => (message.type === 'OPS' ? [peer.refuse(message, 'REFUSED')] : null);
     await live(openTab());
     await until('it is taken back', () => !seen.has('a'));
+  });
+
+  it('see what one has sent for a map that it has not open, while it stays', async () => {
+    const gone = openOfflineTab();
+    await gone.getMap<number>('numbers').set('a', 1).local;
+    await gone.close();
+    const append = vi.spyOn(IndexedDbStore.prototype, 'append');
+    onTestFinished(() => append.mockRestore());
+    openTab();
+    await until('it is stored as sent', () => append.mock.settledResults[0]?.type === 'fulfilled');
+    const numbers = openOfflineTab().getMap<number>('numbers');
+    await numbers.loaded;
+    expect(numbers.get('a')).toBe(1);
+  });
+});
+
+describe('tabs on a clock that is some seconds behind', () => {
+  function openSlowTab(): TopGunClient {
+    const tab = connect({ storage: 'auto', now: () => Date.now() - 30_000 });
+    tab.connection.pause();
+    return tab;
+  }
+
+  /** What the server makes of all that a tab sends. */
+  async function sentBy(tab: TopGunClient, count: number): Promise<Value | undefined> {
+    tab.connection.resume();
+    await until('all is sent', () => peer.operations.length === count);
+    return viewOf(peer.operations.map(({ cell }) => cell).reduce(merge), 0);
+  }
+
+  it('do not bring back a member that another one has removed', async () => {
+    const [adding, removing] = [openSlowTab(), openSlowTab()];
+    const [added, tags] = [adding.getORMap<string>('tags'), removing.getORMap<string>('tags')];
+    added.add('a', 'x');
+    added.add('a', 'y');
+    await until('the other one has it', () => tags.get('a')?.length === 2);
+    tags.remove('a', 'x');
+    await until('it is gone', () => added.get('a')?.length === 1);
+    await removing.close();
+    expect(await sentBy(adding, 3)).toEqual(['y']);
+  });
+
+  it('do not overtake what another one has written behind them', async () => {
+    const [first, second] = [openSlowTab(), openSlowTab()];
+    const [early, late] = [first.getMap<number>('numbers'), second.getMap<number>('numbers')];
+    early.set('a', 1);
+    await until('the other one has it', () => late.has('a'));
+    late.set('a', 2);
+    await until('it is written over', () => early.get('a') === 2);
+    await second.close();
+    expect(await sentBy(first, 2)).toBe(2);
+  });
+
+  it('move what nobody has built on', async () => {
+    const tab = openSlowTab();
+    const write = tab.getMap<number>('numbers').set('a', 1);
+    tab.connection.resume();
+    const result = await write.server;
+    expect(result.ok && Date.now() - result.stamp.ms).toBeLessThan(20_000);
   });
 });

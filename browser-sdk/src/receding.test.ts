@@ -148,7 +148,7 @@ describe('what a client was shown and the next replica does not have yet', () =>
   });
 });
 
-describe('what is added to a counter of which the next replica has less', () => {
+describe('what is added to a counter of which the replica has less', () => {
   const add = (ms: number): Cell => {
     const cell = replica.cell(KEY);
     const { closedShares } = replica;
@@ -156,8 +156,11 @@ describe('what is added to a counter of which the next replica has less', () => 
     return countDelta(cell, 1, at(ms, 'me'), DEFAULT_LIMITS, closedShares);
   };
 
-  it('counts beside all that was counted before, wherever that is', async () => {
-    await move('counters', share(5), share(4));
+  it.each([
+    ['another one', 1],
+    ['the one that was read, while another one took the count', 0],
+  ])('counts beside all that was counted before, if it is %s', async (_, store) => {
+    await move('counters', share(5), share(4), store);
     await vi.advanceTimersByTimeAsync(10_000);
     const one = add(NEW + 1);
     catchUp(one);

@@ -28,6 +28,14 @@ export class Receding {
     this.#writer = writer;
   }
 
+  /** Told before a confirmed cell is replaced: to add to less of a share than others have would count nothing there. */
+  closeShares(replica: Replica, cell: Cell | undefined, by: Cell | undefined): void {
+    if (cell?.kind !== 'counter' || isIn(cell, by)) return;
+    for (const { stamp } of cell.shares) {
+      if (stamp.writer === this.#writer) replica.closedShares.add(nameOf(stamp));
+    }
+  }
+
   /** Told before a confirmed cell is replaced by what another replica has. */
   keep(
     replica: Replica,
@@ -36,14 +44,7 @@ export class Receding {
     by: Cell | undefined,
     frontierMs: number,
   ): void {
-    if (!cell || (by && join(by, cell) === by)) return;
-    if (cell.kind === 'counter') {
-      // To add to less of a share than others have would count nothing there.
-      for (const { stamp } of cell.shares) {
-        if (stamp.writer === this.#writer) replica.closedShares.add(nameOf(stamp));
-      }
-    }
-    if (mayBeForgotten(cell, frontierMs)) return;
+    if (!cell || isIn(cell, by) || mayBeForgotten(cell, frontierMs)) return;
     const delta = { cell };
     replica.addPending(key, delta);
     this.#shown.add({ replica, key, delta, untilMs: performance.now() + SHOWN_FOR_MS });
@@ -69,6 +70,10 @@ export class Receding {
     const [next] = this.#shown;
     this.#timer = next && setTimeout(() => this.#drop(), next.untilMs - nowMs);
   }
+}
+
+function isIn(cell: Cell, other: Cell | undefined): boolean {
+  return other !== undefined && join(other, cell) === other;
 }
 
 /** Whether all of it is so old that a server may have removed and forgotten it. */

@@ -1,4 +1,5 @@
-import { lifeOf, restamp } from './cell.ts';
+import { entryOf } from './bases.ts';
+import { type Cell, lifeOf, restamp } from './cell.ts';
 import type { HybridClock } from './clock.ts';
 import { stampOfDelta } from './delta.ts';
 import { isSent, type PendingOp } from './outbox.ts';
@@ -53,8 +54,42 @@ export function restampAll(
   return [...touches, ...future];
 }
 
-/** Moves an operation, of which no server has anything, with all that it names of its writer. */
-export function postdate(op: PendingOp, byMs: number): void {
+/** With less of a lag what is not moved is neither refused as stale, nor is a share of a counter over. */
+const FAR_MS = 3_600_000;
+
+/**
+ * Moves operations, of which no server has anything; but unless they are far behind not those that another tab may have built on. Gives
+ * what was changed.
+ */
+export function postdateAll(
+  ops: readonly PendingOp[],
+  byMs: number,
+  shown: (op: PendingOp) => Cell | undefined,
+): PendingOp[] {
+  // Those of an entry may name each other, so its first one decides for all.
+  const stays: Map<string, boolean> = new Map();
+  const moving = ops.filter((op) => {
+    const entry = entryOf(op);
+    if (!stays.has(entry)) stays.set(entry, byMs < FAR_MS && isBuiltOn(op, shown(op) ?? op.cell));
+    return !stays.get(entry);
+  });
+  for (const op of moving) postdate(op, byMs);
+  return moving;
+}
+
+/**
+ * Whether an operation, moved, would overtake what another writer has put behind it, bring a tag back under a name that no removal has, or
+ * count again where another tab has taken it over.
+ */
+function isBuiltOn({ stamp: { writer, ms } }: PendingOp, cell: Cell): boolean {
+  if (cell.kind === 'counter') return true;
+  if (cell.kind === 'or') return cell.tags.some((it) => it.removedMs && it.stamp.writer === writer);
+  const stamps = cell.kind === 'value' ? [cell] : [cell.base?.stamp, ...(cell.stamps ?? [])];
+  return stamps.some((it) => it && it.writer !== writer && it.ms > ms);
+}
+
+/** With all that it names of its writer. */
+function postdate(op: PendingOp, byMs: number): void {
   const { writer } = op.stamp;
   const later = (stamp: Stamp): Stamp =>
     stamp.writer === writer ? { ...stamp, ms: stamp.ms + byMs } : stamp;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { MemoryStore } from './memory-store.ts';
 import type { PendingOp } from './outbox.ts';
 import { Replica } from './replica.ts';
@@ -26,6 +26,23 @@ it('goes on behind a batch of any size that the storage did not take', async () 
   saver.save(op(-1));
   await saver.saveNow();
   expect(saved.reduce((sum, count) => sum + count)).toBe(200_002);
+});
+
+it('tries again what the storage did not take, though nothing else is written, until it is closed', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const store = new MemoryStore();
+  const append = vi.spyOn(store, 'append').mockRejectedValue(new Error('the disk is full'));
+  const saver = new Saver(Promise.resolve(store), {
+    isPending: () => true,
+    onSaved: () => {},
+    onError: () => {},
+  });
+  saver.save(op(1));
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(append).toHaveBeenCalledTimes(3);
+  saver.close();
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 it('what another tab has confirmed is saved here before it leaves the outbox', () => {

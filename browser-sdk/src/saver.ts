@@ -3,6 +3,9 @@ import type { PendingOp } from './outbox.ts';
 import type { Store } from './store.ts';
 import { append, storedOf } from './stored-op.ts';
 
+/** For what could not be stored, if nothing else is written. */
+const RETRY_MS = 10_000;
+
 /** What a `Saver` asks and tells. */
 export interface SaverListener {
   /** Whether the operation is still to be kept. */
@@ -22,6 +25,8 @@ export class Saver {
   #failed: PendingOp[] = [];
   #isRunning = false;
   #last: Promise<void> = Promise.resolve();
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
 
   constructor(store: Promise<Store>, listener: SaverListener) {
     this.#store = store;
@@ -42,6 +47,12 @@ export class Saver {
     return this.#last;
   }
 
+  /** Tries nothing again by itself any more. */
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#retry);
+  }
+
   async #saveAll(before: Promise<void>): Promise<void> {
     this.#isRunning = true;
     const store = await this.#store;
@@ -53,6 +64,10 @@ export class Saver {
       if (isStored || ops.length === 0) await this.#tryAgain(store, isStored);
     } while (this.#waiting.length > 0);
     this.#isRunning = false;
+    clearTimeout(this.#retry);
+    if (this.#failed.length > 0 && !this.#isClosed) {
+      this.#retry = setTimeout(() => void this.saveNow(), RETRY_MS);
+    }
     await before;
   }
 

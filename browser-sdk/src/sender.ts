@@ -18,7 +18,7 @@ import {
   type PendingOp,
 } from './outbox.ts';
 import { Postponed } from './postponed.ts';
-import { postdate, restampAll } from './restamping.ts';
+import { postdateAll, restampAll } from './restamping.ts';
 import { Saver } from './saver.ts';
 import type { SenderSettings } from './sender-settings.ts';
 import { contained, sharesOf, uncount } from './shares.ts';
@@ -90,13 +90,16 @@ export class Sender {
     this.#saver.save(op);
   }
 
-  /** Takes over what is new of a writer that is gone, as another tab or this page before a reload. */
-  async adopt(store: Store, writer: string): Promise<void> {
+  /**
+   * Takes over what is new of a writer that is gone, as another tab or this page before a reload. Where another tab sends for it, only
+   * what the server has: that one may never open the map.
+   */
+  async adopt(store: Store, writer: string, isLeased = false): Promise<void> {
     const { clock, otherTabs } = this.#settings;
     const taken: PendingOp[] = [];
     for (const stored of await store.readOps(writer)) {
       const name = keyOf(stored);
-      if (this.#adopted.has(name)) continue;
+      if (this.#adopted.has(name) || (isLeased && !stored.isDone)) continue;
       this.#adopted.add(name);
       const op = pendingOf(stored, this.nextId());
       if ('ok' in op) {
@@ -132,10 +135,10 @@ export class Sender {
 
   /** Moves what this page has written so far, of which no server has anything. */
   postdate(byMs: number): void {
-    this.#settings.clock.postdate(byMs);
+    const { clock, replicasOf } = this.#settings;
+    clock.postdate(byMs);
     const own = [...this.outbox.all()].filter(({ isAdopted }) => !isAdopted);
-    for (const op of own) postdate(op, byMs);
-    this.#recut(own);
+    this.#recut(postdateAll(own, byMs, ({ map, key }) => replicasOf(map)[0]?.cell(key)));
   }
 
   get #opBytesMax(): number {
@@ -195,6 +198,7 @@ export class Sender {
   /** Settles what is pending. It stays in a durable store. */
   close(): void {
     this.#postponed.close();
+    this.#saver.close();
     const closed: Rejection = { ok: false, code: 'CLOSED', text: 'the client is closed' };
     for (const op of this.outbox.all()) {
       op.settleLocal(closed);

@@ -56,7 +56,7 @@ export class Storage {
    * a tab that was frozen writes on, and what a closed one left in another way is stored by the next that opens.
    */
   async adoptFrom(
-    adopt: (store: Store, writer: string) => Promise<void>,
+    adopt: (store: Store, writer: string, isLeased?: boolean) => Promise<void>,
     isAgain: boolean,
   ): Promise<void> {
     const store = await this.store;
@@ -71,7 +71,10 @@ export class Storage {
         const release = held ?? (await leases().take(this.#leaseName(writer)));
         // Closed while it asked: the next client is to find them.
         if (this.#isClosed) return release?.();
-        if (release === undefined) continue;
+        if (release === undefined) {
+          await adopt(store, writer, true).catch(failed);
+          continue;
+        }
         // Held from now on: what was taken over stays under its name.
         this.#releases.set(writer, release);
         await adopt(store, writer).catch((error: unknown) => {
