@@ -192,16 +192,16 @@ final class Node {
         // The port first: a node that cannot listen should say so before it recovers anything.
         return new HttpServer(sync, routes, settings.connectionsMax())
                 .bind(system, settings.httpHost(), settings.httpPort())
-                .thenCompose(http -> found.thenComposeAsync(stored -> whenFound(settings, stored), blocking())
-                        .thenAcceptAsync(stored -> begin(settings, http, stored, peers, hub), blocking())
+                .thenCompose(http -> found.thenComposeAsync(stored -> whenFound(settings), blocking())
+                        .thenAcceptAsync(known -> begin(settings, http, found.join(), peers, hub), blocking())
                         .thenCompose(begun -> whenServing(http)));
     }
 
     /** May block: it looks up a name. */
-    private <T> CompletionStage<T> whenFound(NodeSettings settings, T result) {
+    private CompletionStage<Void> whenFound(NodeSettings settings) {
         ClusterSettings cluster = settings.cluster();
         KeptAddress address = KeptAddress.of(settings.dataDir().resolve("cluster-address"), cluster.host());
-        return membership.whenFound(cluster, seeds, address).thenApply(found -> result);
+        return membership.whenFound(cluster, seeds, address);
     }
 
     private void guardHeap(NodeSettings settings) {
@@ -230,6 +230,7 @@ final class Node {
             ActorRef<Hub.Command> hub) {
         StoredPartitions.logIfNew(store, storeDir, stored);
         directory.tell(settings.url(http.getPort()), stored);
+        vacancies.begin(NodeClock.awakeMs());
         startReplicas(settings, peers, hub);
         membership.join(settings.cluster(), seeds, directory, stored.isEmpty());
         new Leaving(directory, membership, readiness, locks)

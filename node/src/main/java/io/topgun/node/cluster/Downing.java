@@ -88,7 +88,7 @@ final class Downing {
         others.forEach((node, contact) -> {
             if (contact.isUnheard()) {
                 long dueMs = Math.max(notBeforeMs, unheardSinceMs.computeIfAbsent(node, first -> nowMs) + patienceMs);
-                boolean givesWay = isSecondHalf || contact == Contact.INDIRECT_OLDER;
+                boolean givesWay = contact == Contact.SILENT ? isSecondHalf : contact == Contact.INDIRECT_OLDER;
                 if (lead >= 0 && nowMs >= dueMs + (givesWay ? GIVING_WAY_MS : 0)) {
                     overdue.add(node);
                 }

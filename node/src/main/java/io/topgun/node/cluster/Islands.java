@@ -65,8 +65,10 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
      *
      * @param isAnswer whether it was told the same before
      * @param to the address of the node that is meant, whose name may still stand for what another one has by now
+     * @param hasLeft whether that one has left on its own account: this tells it that it is found, and does not ask it to come back
      */
-    record Sighting(NodeId who, List<NodeId> members, boolean isAnswer, String to) implements Command {}
+    record Sighting(NodeId who, List<NodeId> members, boolean isAnswer, String to, boolean hasLeft)
+            implements Command {}
 
     /** Since when a node of another cluster has been seen, and when it was last. */
     private record Contact(long sinceMs, long lastMs) {}
@@ -151,9 +153,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
         leftMs.values().removeIf(sinceMs -> nowMs - sinceMs > EXPECTED_MS);
         if (isMember()) {
             Set<String> addresses = new HashSet<>(known.missing(view));
-            addresses.addAll(leftMs.keySet());
             neighbours(view.self(), members()).forEach(addresses::add);
-            addresses.forEach(address -> tell(address, false));
+            addresses.forEach(address -> tell(new Sighting(view.self(), members(), false, address, false)));
+            leftMs.keySet().forEach(address -> tell(new Sighting(view.self(), members(), false, address, true)));
         }
     }
 
@@ -171,13 +173,16 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
      * By a selection: remoting lets nothing else out to an address where a node was that the cluster went on without. To nobody there, as
      * {@link SightingSerializer} hands it over.
      */
-    private void tell(String address, boolean isAnswer) {
+    private void tell(Sighting sighting) {
         Adapter.toClassic(getContext())
-                .actorSelection(address + "/system/nobody")
-                .tell(new Sighting(view.self(), members(), isAnswer, address), ActorRef.noSender());
+                .actorSelection(sighting.to() + "/system/nobody")
+                .tell(sighting, ActorRef.noSender());
     }
 
     private void onSighting(Sighting sighting) {
+        if (sighting.hasLeft()) {
+            return;
+        }
         if (!isMember() || sighting.members().contains(view.self())) {
             contacts.remove(sighting.who());
             return;
@@ -197,7 +202,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
                 end("There is a greater cluster at {}: this node ends, to join it", sighting.who());
             }
         } else if (!sighting.isAnswer()) {
-            tell(sighting.who().address(), true);
+            tell(new Sighting(view.self(), members(), true, sighting.who().address(), false));
         }
     }
 

@@ -101,7 +101,7 @@ final class Joining {
         switch (command) {
             case Look look -> ask(look.isSoon());
             case Called called -> {
-                if (callers.add(called.by().who().hostPort())) {
+                if (!called.by().hasLeft() && callers.add(called.by().who().hostPort())) {
                     ask(false);
                 }
             }

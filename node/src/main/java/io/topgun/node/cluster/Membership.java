@@ -55,14 +55,9 @@ public final class Membership {
 
     /** Completes when this node may {@link #join}: at once, but behind a {@link Move}. */
     public CompletionStage<Void> whenFound(ClusterSettings settings, Seeds seeds, KeptAddress address) {
-        CompletionStage<Boolean> known = CompletableFuture.completedFuture(true);
-        if (address.hasMoved() && seeds.knowsOtherThan(address())) {
-            LOG.info(
-                    "{} stands for another address now: this node waits up to {} s for all members to find it there",
-                    settings.host(),
-                    settings.nameTimeout().toSeconds());
-            known = Move.whenKnown(system, settings.nameTimeout());
-        }
+        CompletionStage<Void> known = address.hasMoved() && seeds.knowsOtherThan(address())
+                ? Move.whenKnown(system, settings.nameTimeout())
+                : CompletableFuture.allOf();
         return known.thenRunAsync(address::keep, system.dispatchers().lookup(DispatcherSelector.blocking()));
     }
 

@@ -13,6 +13,8 @@ import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node whose name stands for another address than at its last start, as that of a pod does, speaks to nobody until all members have
@@ -22,6 +24,8 @@ import org.apache.pekko.cluster.typed.Cluster;
  * leads to the old address, where nobody may answer or another node listens: that member and this node would never hear each other.
  */
 final class Move {
+    private static final Logger LOG = LoggerFactory.getLogger(Move.class);
+
     /** Who has called, and this node. */
     private final Set<String> found = new HashSet<>();
 
@@ -35,13 +39,20 @@ final class Move {
         return call.members().stream().map(NodeId::address).allMatch(found::contains);
     }
 
-    /** Completes with true once all have called, or with false when the time is over, as after a stop of all. */
-    static CompletionStage<Boolean> whenKnown(ActorSystem<?> system, Duration timeout) {
+    /** Completes once all have called, or the time is over. */
+    static CompletionStage<Void> whenKnown(ActorSystem<?> system, Duration timeout) {
+        LOG.info(
+                "The name of this node stands for another address now: it waits up to {} s for all members to find it there",
+                timeout.toSeconds());
         Move move = new Move(Cluster.get(system).selfMember().address().toString());
         CompletableFuture<Boolean> known = new CompletableFuture<>();
         system.systemActorOf(Behaviors.<Sighting>setup(context -> move.listen(context, known)), "move", Props.empty());
         system.scheduler().scheduleOnce(timeout, () -> known.complete(false), system.executionContext());
-        return known;
+        return known.thenAccept(haveCalled -> {
+            if (!haveCalled) {
+                LOG.info("Not all members have called, as after a stop of all: this node asks them itself");
+            }
+        });
     }
 
     private Behavior<Sighting> listen(ActorContext<Sighting> context, CompletableFuture<Boolean> known) {

@@ -39,7 +39,10 @@ public final class SightingSerializer extends SerializerWithStringManifest {
         write(sighting.who(), out);
         out.array(sighting.members().size());
         sighting.members().forEach(member -> write(member, out));
-        return out.bool(sighting.isAnswer()).text(sighting.to()).toByteArray();
+        return out.bool(sighting.isAnswer())
+                .text(sighting.to())
+                .bool(sighting.hasLeft())
+                .toByteArray();
     }
 
     private static void write(NodeId node, CborWriter out) {
@@ -58,8 +61,9 @@ public final class SightingSerializer extends SerializerWithStringManifest {
             members.add(read(in));
         }
         String self = system.provider().getDefaultAddress().toString();
-        // An earlier version does not say whom it means.
-        Sighting sighting = new Sighting(who, members, in.bool(), in.atEnd() ? self : in.text());
+        // An earlier version ends behind isAnswer.
+        Sighting sighting =
+                new Sighting(who, members, in.bool(), in.atEnd() ? self : in.text(), !in.atEnd() && in.bool());
         // Remoting has not looked yet whether it is of another cluster, which knew a node at this address.
         if (sighting.to().equals(self) && who.address().startsWith("pekko://" + system.name() + "@")) {
             system.getEventStream().publish(sighting);

@@ -229,12 +229,11 @@ final class Admission {
                     ? rejection(op, ErrorCode.NOT_PERSISTED, "not yet a change of an own entry")
                     : rejection(op, ErrorCode.FORBIDDEN, "no right to make this entry so");
         }
-        if (Staleness.touchesNothing(op.delta(), state)) {
-            ErrorCode code = allowed.isRecent(op) ? ErrorCode.NOT_PERSISTED : ErrorCode.STALE;
-            return rejection(op, code, "the object that is touched is not here");
-        }
         if (isFull && !Bounds.isRemoval(state, op.delta(), joined)) {
             return rejection(op, ErrorCode.NOT_PERSISTED, "the nodes have no memory left for more than removals");
+        }
+        if (Staleness.touchesNothing(op.delta(), state)) { // behind that: its object may wait for memory
+            return rejection(op, ErrorCode.STALE, "the object that is touched is not there");
         }
         Optional<ErrorCode> outgrown = state == null ? Optional.empty() : Bounds.outgrown(state, joined, limits);
         if (outgrown.isPresent()) {

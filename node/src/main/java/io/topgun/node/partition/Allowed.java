@@ -33,12 +33,7 @@ record Allowed(List<Selection> rows, long nowMs) {
     /** Whether it may be allowed soon: others may have what is missing here, and a removal's time will come. */
     boolean mayBeSoon(Op op, Cell next) {
         boolean mayBeBehind = next instanceof FieldsCell fields && !fields.hasBase();
-        return isGone(next) || (mayBeBehind && isRecent(op));
-    }
-
-    /** Whether what it follows may still be on its way from another replica. */
-    boolean isRecent(Op op) {
-        return op.delta().newestMs() > nowMs - BEHIND_MS;
+        return isGone(next) || (mayBeBehind && op.delta().newestMs() > nowMs - BEHIND_MS);
     }
 
     /**

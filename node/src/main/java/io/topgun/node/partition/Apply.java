@@ -42,7 +42,10 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
         Staleness staleness = new Staleness(frontierMs);
         List<Apply> rest = new ArrayList<>(batch.size());
         for (Apply apply : batch) {
-            if (!apply.rows().isEmpty() || apply.ops().stream().anyMatch(op -> staleness.isStale(op.delta(), null))) {
+            boolean mayBeStale = apply.ops().stream()
+                    .map(Op::delta)
+                    .anyMatch(delta -> staleness.isStale(delta, null) || Staleness.touchesNothing(delta, null));
+            if (mayBeStale || !apply.rows().isEmpty()) {
                 apply.refuse(ErrorCode.NOT_PERSISTED, "the replica is not live yet");
             } else {
                 rest.add(apply);

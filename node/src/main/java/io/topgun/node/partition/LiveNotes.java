@@ -9,7 +9,6 @@ import java.util.Optional;
  * knows for how long it was away, and that no earlier note holds.
  */
 final class LiveNotes {
-    private final long storeId;
     private final long everyMs;
     private boolean isLive;
     /** Whether it has looked since it is live. */
@@ -22,8 +21,7 @@ final class LiveNotes {
     private long notedOriginMs;
 
     /** @param retention how long what was removed is remembered */
-    LiveNotes(long storeId, Duration retention) {
-        this.storeId = storeId;
+    LiveNotes(Duration retention) {
         this.everyMs = Math.max(1, retention.toMillis() / 10);
     }
 
@@ -62,7 +60,7 @@ final class LiveNotes {
         // A note from the future is of a clock that was wrong, unless this one is.
         boolean isAhead = isClockTrusted && -sinceMs >= everyMs;
         boolean isOutdated = sinceMs >= everyMs || isAhead || (state.liveMs() > 0 && state.originMs() != notedOriginMs);
-        boolean isDue = state.isCopying() || state.mayBeNotedHandedOver(storeId) || (isOutdated && !isLate);
+        boolean isDue = state.isCopying() || state.mayBeNotedHandedOver() || (isOutdated && !isLate);
         hasLooked = true;
         if (!isDue) {
             return List.of();

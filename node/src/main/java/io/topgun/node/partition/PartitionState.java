@@ -94,9 +94,9 @@ final class PartitionState {
         return handedOverIn;
     }
 
-    /** Whether the last event in the journal may say so of a store. */
-    boolean mayBeNotedHandedOver(long storeId) {
-        return handedOverIn == storeId || (isLastUnknown && !isBlank());
+    /** Whether the last event in the journal may name a store. */
+    boolean mayBeNotedHandedOver() {
+        return handedOverIn != 0 || (isLastUnknown && !isBlank());
     }
 
     /** Who has all up to this change has all there is. */

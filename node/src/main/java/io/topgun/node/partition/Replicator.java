@@ -63,7 +63,7 @@ final class Replicator {
         this.shipping = new Shipping(self, ports.incarnations().of(partition), settings.tailBytesMax());
         this.patience = Patience.of(settings, ports.peers());
         this.patrol = new Patrol(settings.compareEvery().toMillis(), patience::isFree);
-        this.notes = new LiveNotes(self.storeId(), settings.retention());
+        this.notes = new LiveNotes(settings.retention());
         this.handOver = new HandOver(partition, ports, notes);
         this.following = new Following(Recovered.NOTHING, patience);
     }

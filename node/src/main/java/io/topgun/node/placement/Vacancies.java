@@ -88,7 +88,12 @@ public final class Vacancies {
         this.leaving = settings.leaveTimeout().plus(grace);
         this.recovery = settings.recoveryTimeout();
         this.holders = holders;
-        this.brokenMs = nowMs;
+        begin(nowMs);
+    }
+
+    /** Has the time for which others are waited for begin now, as this node was kept from joining so far. Before anybody observes. */
+    public void begin(long nowMs) {
+        brokenMs = nowMs;
         // Who was there before this node started may be about to come back too.
         holders.last().forEach((address, had) -> away.put(address, new Away(OptionalLong.empty(), had, nowMs, nowMs)));
     }

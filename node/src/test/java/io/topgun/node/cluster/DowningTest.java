@@ -113,6 +113,12 @@ class DowningTest {
         assertEquals(List.of(1L, 3L), look(RESOLVER_MS - 1, INDIRECT, INDIRECT_OLDER, REACHABLE, REACHABLE));
     }
 
+    /** Or both would wait, the one for its address and the other for its age, and end each other. */
+    @Test
+    void shouldNotGiveWayToAYoungerOneForItsLowerAddress() {
+        assertEquals(List.of(1L), givenUpFirst(INDIRECT, JOINING));
+    }
+
     /** Red without {@link Downing}, and red with {@code down-all-when-unstable}. */
     @Test
     @Tag("slow")

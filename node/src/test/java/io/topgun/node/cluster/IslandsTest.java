@@ -157,7 +157,8 @@ class IslandsTest {
         Adapter.toClassic(first).actorSelection("/system/islands").tell(PoisonPill.getInstance(), ActorRef.noSender());
         await().atMost(PATIENCE).until(() -> {
             asleep.eventStream()
-                    .tell(new EventStream.Publish<>(new Sighting(caller, List.of(caller), false, address(asleep))));
+                    .tell(new EventStream.Publish<>(
+                            new Sighting(caller, List.of(caller), false, address(asleep), false)));
             return asleep.getWhenTerminated().toCompletableFuture().isDone();
         });
         assertEquals(Set.of(), greater);
@@ -259,6 +260,18 @@ class IslandsTest {
                 .quarantine(other.address(), Option.apply(other.longUid()), "a cut");
     }
 
+    /** A copy of a backup, say, that is started where a node was retired. */
+    @Test
+    void shouldNotGiveWayForCallsOnANodeThatHasLeft() {
+        ActorSystem<Object> alone = start(1);
+        join(alone, alone, Set.of());
+        Sighting call = new Sighting(node(2), List.of(node(2), node(3)), false, address(alone), true);
+        await().during(Duration.ofSeconds(6)).atMost(PATIENCE).until(() -> {
+            alone.eventStream().tell(new EventStream.Publish<>(call));
+            return greater.isEmpty();
+        });
+    }
+
     /** A test cluster may get an address that a node of production had. */
     @Test
     void shouldLeaveAClusterOfAnotherNameAlone() {
@@ -283,18 +296,18 @@ class IslandsTest {
         Adapter.toClassic(node).getEventStream().subscribe(Adapter.toClassic(probe.getRef()), Sighting.class);
         NodeId foreign = new NodeId("pekko://staging@127.0.0.2:7270", 2);
         List<NodeId> members = List.of(node(3), node(4));
-        Sighting own = new Sighting(node(3), members, true, address(node));
+        Sighting own = new Sighting(node(3), members, true, address(node), false);
         Serializer serializer =
                 SerializationExtension.get(Adapter.toClassic(node)).findSerializerFor(own);
         Consumer<byte[]> read =
                 bytes -> ((SightingSerializer) serializer).fromBinary(bytes, Serializers.manifestFor(serializer, own));
-        read.accept(serializer.toBinary(new Sighting(foreign, List.of(foreign), false, address(node))));
-        read.accept(serializer.toBinary(new Sighting(node(3), members, true, "pekko://topgun@topgun-1:7270")));
+        read.accept(serializer.toBinary(new Sighting(foreign, List.of(foreign), false, address(node), false)));
+        read.accept(serializer.toBinary(new Sighting(node(3), members, true, "pekko://topgun@topgun-1:7270", false)));
         read.accept(serializer.toBinary(own));
         probe.expectMessage(own);
-        // That of an earlier version ends before the address, which takes one byte where it is empty.
-        byte[] bytes = serializer.toBinary(new Sighting(node(3), members, true, ""));
-        read.accept(Arrays.copyOf(bytes, bytes.length - 1));
+        // That of an earlier version ends before the address, which takes one byte where it is empty, and a boolean.
+        byte[] bytes = serializer.toBinary(new Sighting(node(3), members, true, "", false));
+        read.accept(Arrays.copyOf(bytes, bytes.length - 2));
         probe.expectMessage(own);
     }
 

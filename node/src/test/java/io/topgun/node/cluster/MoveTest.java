@@ -21,7 +21,7 @@ class MoveTest {
 
     private boolean isKnownBehindCallOf(int caller, int... members) {
         List<NodeId> all = IntStream.of(members).mapToObj(MoveTest::node).toList();
-        return move.isKnownToAll(new Sighting(node(caller), all, false, node(0).address()));
+        return move.isKnownToAll(new Sighting(node(caller), all, false, node(0).address(), true));
     }
 
     @Test

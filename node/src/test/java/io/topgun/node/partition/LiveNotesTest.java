@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LiveNotesTest {
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
-    private final LiveNotes notes = new LiveNotes(1, Duration.ofDays(30));
+    private final LiveNotes notes = new LiveNotes(Duration.ofDays(30));
     private final PartitionState state = Histories.state();
 
     private void assertNotes(List<Long> expected, double day) {

@@ -6,7 +6,6 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.protocol.ErrorCode;
-import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import java.util.List;
@@ -15,8 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The touch of an object has none of its fields, and must not take the place of one that has them. */
 class TouchTest {
-    private static final long NOW_MS = 1_000_000;
-    private static final long IDLE_MS = 2 * NOW_MS;
+    private static final long IDLE_MS = 1_000;
 
     private final PartitionState state = Histories.state();
 
@@ -31,8 +29,7 @@ class TouchTest {
     private List<ErrorCode> refused(FieldsCell... deltas) {
         List<Op> ops =
                 Stream.of(deltas).map(delta -> new Op(1, "m", "k", delta)).toList();
-        Apply frame = Histories.frame(ops, NOW_MS + Limits.defaults().clockAheadMsMax());
-        return state.admission(Limits.defaults(), false).decide(List.of(frame)).refused().getFirst().stream()
+        return Histories.decide(state, ops).refused().getFirst().stream()
                 .map(Rejection::code)
                 .toList();
     }
@@ -45,9 +42,12 @@ class TouchTest {
     }
 
     @Test
-    void shouldBeSentAgainWhileItsObjectMayBeOnItsWay() {
-        assertEquals(List.of(ErrorCode.NOT_PERSISTED), refused(touch(200, NOW_MS - 9_999)));
-        assertEquals(List.of(ErrorCode.STALE), refused(touch(200, NOW_MS - 10_000)));
+    void shouldBeSentAgainWhereTheReplicaStillCatchesUp() {
+        Apply frame = Histories.frame(List.of(new Op(1, "m", "k", touch(200, 300))), Long.MAX_VALUE);
+        assertEquals(List.of(), Apply.refuseOlder(List.of(frame), 100));
+        assertEquals(
+                ErrorCode.NOT_PERSISTED,
+                frame.submission().rejections().getFirst().code());
     }
 
     @Test
