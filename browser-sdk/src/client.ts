@@ -237,7 +237,7 @@ export class TopGunClient implements Client {
     this.#link.dispatch('close');
     await this.#storage.store;
     await waiting;
-    await this.#sender.saved();
+    await this.#sender.saved(true);
     this.#otherTabs.close();
     if (!this.#isForgetting) this.#sender.close();
     await this.#checkpoints.save(true);

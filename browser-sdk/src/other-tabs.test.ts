@@ -168,20 +168,9 @@ describe('tabs on a clock that is some seconds behind', () => {
     expect(await sentBy(adding, 3)).toEqual(['y']);
   });
 
-  it('do not overtake what another one has written behind them', async () => {
-    const [first, second] = [openSlowTab(), openSlowTab()];
-    const [early, late] = [first.getMap<number>('numbers'), second.getMap<number>('numbers')];
-    early.set('a', 1);
-    await until('the other one has it', () => late.has('a'));
-    late.set('a', 2);
-    await until('it is written over', () => early.get('a') === 2);
-    await second.close();
-    expect(await sentBy(first, 2)).toBe(2);
-  });
-
-  it('move what nobody has built on', async () => {
+  it('move a member that nobody has removed', async () => {
     const tab = openSlowTab();
-    const write = tab.getMap<number>('numbers').set('a', 1);
+    const write = tab.getORMap<string>('tags').add('a', 'x');
     tab.connection.resume();
     const result = await write.server;
     expect(result.ok && Date.now() - result.stamp.ms).toBeLessThan(20_000);

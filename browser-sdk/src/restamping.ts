@@ -58,34 +58,29 @@ export function restampAll(
 const FAR_MS = 3_600_000;
 
 /**
- * Moves operations, of which no server has anything; but unless they are far behind not those that another tab may have built on. Gives
- * what was changed.
+ * Moves operations, of which no server has anything; but unless they are far behind not those whose names another tab may have used.
+ * Gives what was changed.
  */
 export function postdateAll(
   ops: readonly PendingOp[],
   byMs: number,
   shown: (op: PendingOp) => Cell | undefined,
 ): PendingOp[] {
-  // Those of an entry may name each other, so its first one decides for all.
+  // Each entry once: a set may have as many tags as there are operations.
   const stays: Map<string, boolean> = new Map();
   const moving = ops.filter((op) => {
     const entry = entryOf(op);
-    if (!stays.has(entry)) stays.set(entry, byMs < FAR_MS && isBuiltOn(op, shown(op) ?? op.cell));
+    if (!stays.has(entry)) stays.set(entry, byMs < FAR_MS && isNamed(op, shown(op) ?? op.cell));
     return !stays.get(entry);
   });
   for (const op of moving) postdate(op, byMs);
   return moving;
 }
 
-/**
- * Whether an operation, moved, would overtake what another writer has put behind it, bring a tag back under a name that no removal has, or
- * count again where another tab has taken it over.
- */
-function isBuiltOn({ stamp: { writer, ms } }: PendingOp, cell: Cell): boolean {
-  if (cell.kind === 'counter') return true;
-  if (cell.kind === 'or') return cell.tags.some((it) => it.removedMs && it.stamp.writer === writer);
-  const stamps = cell.kind === 'value' ? [cell] : [cell.base?.stamp, ...(cell.stamps ?? [])];
-  return stamps.some((it) => it && it.writer !== writer && it.ms > ms);
+/** Under a new name a tag that was removed would be back, and a share that another tab has taken over would count again. */
+function isNamed({ stamp: { writer } }: PendingOp, cell: Cell): boolean {
+  if (cell.kind !== 'or') return cell.kind === 'counter';
+  return cell.tags.some(({ removedMs, stamp }) => removedMs && stamp.writer === writer);
 }
 
 /** With all that it names of its writer. */

@@ -39,9 +39,10 @@ it('tries again what the storage did not take, though nothing else is written, u
     onError: () => {},
   });
   saver.save(op(1));
-  await vi.advanceTimersByTimeAsync(20_000);
+  await vi.advanceTimersByTimeAsync(69_000);
   expect(append).toHaveBeenCalledTimes(3);
   saver.close();
+  await saver.saveNow();
   expect(vi.getTimerCount()).toBe(0);
 });
 
@@ -56,4 +57,15 @@ it('what another tab has confirmed is saved here before it leaves the outbox', (
   strays.taken(op(1), [replica]);
   expect(replica.dirty.size).toBe(1);
   expect(settled).toHaveLength(1);
+});
+
+it('what another tab keeps is not merged long after it was read: it may have been written over', () => {
+  const replica = new Replica('numbers', 'map', () => 60_001, vi.fn());
+  replica.setStatus('local');
+  const settled = vi.fn();
+  const strays = new Strays(vi.fn(), settled);
+  strays.add({ ...op(1), at: 0 }, [], 0, true);
+  strays.join([replica]);
+  expect(replica.dirty.size).toBe(0);
+  expect(settled).not.toHaveBeenCalled();
 });

@@ -3,8 +3,9 @@ import type { PendingOp } from './outbox.ts';
 import type { Store } from './store.ts';
 import { append, storedOf } from './stored-op.ts';
 
-/** For what could not be stored, if nothing else is written. */
+/** For what could not be stored, if nothing else is written; twice as long each time, as a store that hangs keeps all tries. */
 const RETRY_MS = 10_000;
+const RETRY_MAX_MS = 3_600_000;
 
 /** What a `Saver` asks and tells. */
 export interface SaverListener {
@@ -26,6 +27,7 @@ export class Saver {
   #isRunning = false;
   #last: Promise<void> = Promise.resolve();
   #retry: ReturnType<typeof setTimeout> | undefined;
+  #retryMs = RETRY_MS;
   #isClosed = false;
 
   constructor(store: Promise<Store>, listener: SaverListener) {
@@ -65,10 +67,14 @@ export class Saver {
     } while (this.#waiting.length > 0);
     this.#isRunning = false;
     clearTimeout(this.#retry);
-    if (this.#failed.length > 0 && !this.#isClosed) {
-      this.#retry = setTimeout(() => void this.saveNow(), RETRY_MS);
-    }
+    if (this.#failed.length === 0) this.#retryMs = RETRY_MS;
+    else if (!this.#isClosed) this.#retry = setTimeout(() => this.#onRetry(), this.#retryMs);
     await before;
+  }
+
+  #onRetry(): void {
+    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MAX_MS);
+    void this.saveNow();
   }
 
   async #append(store: Store, ops: PendingOp[]): Promise<boolean> {

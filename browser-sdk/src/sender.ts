@@ -100,7 +100,7 @@ export class Sender {
     for (const stored of await store.readOps(writer)) {
       const name = keyOf(stored);
       if (this.#adopted.has(name) || (isLeased && !stored.isDone)) continue;
-      this.#adopted.add(name);
+      if (!isLeased) this.#adopted.add(name);
       const op = pendingOf(stored, this.nextId());
       if ('ok' in op) {
         this.#unreadable(stored, op);
@@ -109,7 +109,7 @@ export class Sender {
       // A clock that was set back goes on behind what it has stamped already.
       clock.resume(op.stamp.ms);
       if (op.isDone) {
-        this.strays.add(op, this.#settings.replicasOf(op.map), clock.nowMs());
+        this.strays.add(op, this.#settings.replicasOf(op.map), clock.nowMs(), isLeased);
       } else {
         this.#take(op);
         this.outbox.ready(op);
@@ -198,7 +198,6 @@ export class Sender {
   /** Settles what is pending. It stays in a durable store. */
   close(): void {
     this.#postponed.close();
-    this.#saver.close();
     const closed: Rejection = { ok: false, code: 'CLOSED', text: 'the client is closed' };
     for (const op of this.outbox.all()) {
       op.settleLocal(closed);
@@ -221,8 +220,9 @@ export class Sender {
     for (const op of this.outbox.all()) this.#saver.save(op);
   }
 
-  /** Resolves when every write so far is stored, or could not be. */
-  saved(): Promise<void> {
+  /** Resolves when every write so far is stored, or could not be. Behind the last time nothing is tried again. */
+  saved(isLast = false): Promise<void> {
+    if (isLast) this.#saver.close();
     return this.#saver.saveNow();
   }
 

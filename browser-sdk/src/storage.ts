@@ -18,6 +18,7 @@ export class Storage {
   #failure: TopGunError | undefined;
   /** What ends the leases held, by writer. */
   readonly #releases: Map<string, () => void> = new Map();
+  #hasLooked = false;
   #isClosed = false;
 
   /** `onDeleted` is told when all that was kept is deleted: by `forget` here or in another tab, or `isLost`. */
@@ -60,6 +61,8 @@ export class Storage {
     isAgain: boolean,
   ): Promise<void> {
     const store = await this.store;
+    const isFirst = !this.#hasLooked;
+    this.#hasLooked = true;
     const failed = (error: unknown): void => {
       this.#onError(new TopGunError('STORAGE_FAILED', String(error)));
     };
@@ -72,7 +75,8 @@ export class Storage {
         // Closed while it asked: the next client is to find them.
         if (this.#isClosed) return release?.();
         if (release === undefined) {
-          await adopt(store, writer, true).catch(failed);
+          // Once: to read a large outbox takes long.
+          if (isFirst) await adopt(store, writer, true).catch(failed);
           continue;
         }
         // Held from now on: what was taken over stays under its name.

@@ -4,6 +4,8 @@ import type { Replica } from './replica.ts';
 
 /** Who comes so late is not asked any more: what was removed since may be forgotten. */
 const KEPT_MS = 7 * 86_400_000;
+/** Of one that another tab keeps this one does not learn when it is in a slice, and may have been written over there. */
+const BORROWED_MS = 60_000;
 
 /**
  * Operations that the server has while no slice of this browser does, as their map is not loaded here, nor a selection of it. They stay
@@ -11,7 +13,8 @@ const KEPT_MS = 7 * 86_400_000;
  * taken it keeps as far as it is selected there: another one that was not open learns of it from the server.
  */
 export class Strays {
-  readonly #ops: Set<PendingOp> = new Set();
+  /** With the time until which they are merged. */
+  readonly #ops: Map<PendingOp, number> = new Map();
   readonly #save: (op: PendingOp) => void;
   readonly #settled: (op: PendingOp) => void;
 
@@ -34,16 +37,20 @@ export class Strays {
   }
 
   /** An operation that was kept so, as by an earlier page. */
-  add(op: PendingOp, replicas: readonly Replica[], nowMs: number): void {
+  add(op: PendingOp, replicas: readonly Replica[], nowMs: number, isBorrowed = false): void {
     if (nowMs - op.at > KEPT_MS) this.#settled(op);
     else if (areLoaded(replicas)) this.#join(op, replicas);
-    else this.#ops.add(op);
+    else this.#ops.set(op, isBorrowed ? nowMs + BORROWED_MS : Infinity);
   }
 
   /** Merges them into the replicas of a map once all that are open are loaded, but where the server has told all that there is. */
   join(replicas: readonly Replica[]): void {
     if (!areLoaded(replicas)) return;
-    for (const op of this.#ops) if (op.map === replicas[0]?.map) this.#join(op, replicas);
+    const [first] = replicas as [Replica];
+    for (const [op, untilMs] of this.#ops) {
+      if (first.nowMs() > untilMs) this.#ops.delete(op);
+      else if (op.map === first.map) this.#join(op, replicas);
+    }
   }
 
   #join(op: PendingOp, replicas: readonly Replica[]): void {

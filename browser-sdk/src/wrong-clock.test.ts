@@ -106,8 +106,11 @@ describe('an entry with a time to live', () => {
   });
 });
 
-it('counts once what a clock that was behind stamped before the first contact', async () => {
-  const client = connect({ now: () => Date.now() - HOUR });
+it.each([
+  ['under its name, which another tab may have sent', HOUR / 2, HOUR / 2],
+  ['under a new name, if it was far behind', 2 * HOUR, 0],
+])('counts once what a clock that was behind stamped, %s', async (_, lagMs, ageMs) => {
+  const client = connect({ now: () => Date.now() - lagMs });
   client.connection.pause();
   const likes = client.getCounters('likes');
   likes.add('a', 2);
@@ -117,7 +120,9 @@ it('counts once what a clock that was behind stamped before the first contact', 
   const shares = peer.operations.flatMap(({ cell }) =>
     cell.kind === 'counter' ? cell.shares : [],
   );
-  expect([likes.get('a'), new Set(shares.map(({ stamp }) => stamp.ms)).size]).toEqual([9, 1]);
+  const [ms = 0, ...others] = new Set(shares.map(({ stamp }) => stamp.ms));
+  expect([likes.get('a'), others]).toEqual([9, []]);
+  expect(Math.abs(Date.now() - ms - ageMs)).toBeLessThan(60_000);
   expect(Math.max(...shares.map(({ plus }) => plus))).toBe(9);
 });
 
