@@ -1,8 +1,9 @@
+import type { FieldsCell } from './fields-cell.ts';
 import type { PendingOp } from './outbox.ts';
 
 /**
  * Whole objects that are on their way. An update may overtake its object, behind a back-off or a reload or from another tab; who has
- * rights to single entries only is refused it then, as nothing tells whose entry it is.
+ * rights to single entries only is refused it then, as nothing tells whose entry it is. So may a touch, which is refused to everybody.
  */
 export class Bases {
   readonly #last: Map<string, PendingOp> = new Map();
@@ -16,19 +17,23 @@ export class Bases {
   }
 
   add(op: PendingOp): void {
-    if (op.cell.kind === 'fields' && op.cell.base) this.#last.set(entryOf(op), op);
+    if (op.cell.kind === 'fields' && !needsObject(op.cell)) this.#last.set(entryOf(op), op);
   }
 
   remove(op: PendingOp): void {
     if (this.#last.size > 0 && this.#last.get(entryOf(op)) === op) this.#last.delete(entryOf(op));
   }
 
-  /** Whether an operation is an update of an object that the server is not known to have. */
+  /** Whether an operation updates or touches an object that the server is not known to have. */
   precede(op: PendingOp): boolean {
-    if (op.cell.kind !== 'fields' || op.cell.base) return false;
+    if (op.cell.kind !== 'fields' || !needsObject(op.cell)) return false;
     const base = this.#last.get(entryOf(op));
     return this.#searches > 0 || (base !== undefined && base.state !== 'accepted');
   }
+}
+
+function needsObject({ base }: FieldsCell): boolean {
+  return base === null || base.life.touchedMs > base.stamp.ms;
 }
 
 export function entryOf({ map, key }: PendingOp): string {

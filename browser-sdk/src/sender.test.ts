@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Bench, NOW, settle, tagsOf } from '../test/support/sender-bench.ts';
 import type { Cell } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
-import { setDelta, updateDelta } from './delta.ts';
+import { setDelta, touchDelta, updateDelta } from './delta.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -305,4 +305,22 @@ describe('an update that is forbidden', () => {
     await bench.refuseSent('FORBIDDEN', NOW);
     expect(bench.rejected).toEqual(['a FORBIDDEN']);
   });
+});
+
+it('a touch that has overtaken its object is sent again, and given up once that is taken', async () => {
+  const stamp: Stamp = { ms: NOW - HOUR, counter: 0, writer: 'me' };
+  const life = { expiresMs: 0, idleMs: 2 * HOUR, touchedMs: stamp.ms };
+  const object = setDelta({ a: 1 }, stamp, life, DEFAULT_LIMITS);
+  const bench = new Bench(new MemoryStore());
+  bench.submit('a', object, stamp);
+  bench.submit('a', touchDelta(object, NOW) as Cell, { ...stamp, ms: NOW });
+  await settle();
+  await bench.live();
+  const touch = bench.sent.splice(1, 1);
+  bench.accept(2);
+  bench.sent.push(...touch);
+  await bench.refuseSent('STALE', NOW);
+  expect([bench.rejected, bench.sent]).toEqual([[], touch]);
+  await bench.refuseSent('STALE', NOW);
+  expect(bench.rejected).toEqual(['a STALE']);
 });

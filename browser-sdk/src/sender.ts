@@ -163,7 +163,8 @@ export class Sender {
       if (op?.state !== 'in-flight') continue;
       const isUnknown = code === 'NOT_PERSISTED' || code === 'OVERLOADED';
       op.mayBeTaken = isUnknown || op.isTaken === true;
-      if (isUnknown || (code === 'FORBIDDEN' && (op.mayBeEarly || this.#isEarly(op)))) {
+      const mayLackObject = code === 'FORBIDDEN' || code === 'STALE';
+      if (isUnknown || (mayLackObject && (op.mayBeEarly || this.#isEarly(op)))) {
         untaken.push(op);
       } else if (code === 'FUTURE_STAMP') {
         this.outbox.hold(op, 'postponed');

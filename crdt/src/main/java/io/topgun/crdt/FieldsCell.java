@@ -152,6 +152,11 @@ public final class FieldsCell implements Cell {
         return stamps == null;
     }
 
+    /** Whether it is, as a delta, the touch of an object: its base without its fields, touched later than it was set. */
+    public boolean isTouch() {
+        return size() == 0 && hasBase() && life().touchedMs() > Stamp.msOf(baseTime());
+    }
+
     /** Stamp of a field; null where it is the base's. */
     public @Nullable Stamp ownStamp(int field) {
         return stamps == null ? null : stamps[field];

@@ -3,18 +3,19 @@ package io.topgun.client;
 import io.topgun.client.PendingOp.State;
 import io.topgun.client.Touches.Entry;
 import io.topgun.crdt.FieldsCell;
+import io.topgun.protocol.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * Whole objects that are on their way. An update may overtake its object, behind a back-off or on the way to another node; who has rights
- * to single entries only is refused it then, as nothing tells whose entry it is.
+ * to single entries only is refused it then, as nothing tells whose entry it is. So may a touch, which is refused to everybody.
  */
 final class Bases {
     private final Map<Entry, PendingOp> last = new HashMap<>();
 
     void add(PendingOp op) {
-        if (op.cell() instanceof FieldsCell fields && fields.hasBase()) {
+        if (op.cell() instanceof FieldsCell fields && !needsObject(fields)) {
             last.put(Entry.of(op), op);
         }
     }
@@ -23,9 +24,18 @@ final class Bases {
         last.remove(Entry.of(op), op);
     }
 
-    /** Whether an operation is an update of an object that the server is not known to have. */
+    /** Whether an operation updates or touches an object that the server is not known to have. */
     boolean precede(PendingOp op) {
-        PendingOp base = op.cell() instanceof FieldsCell fields && !fields.hasBase() ? last.get(Entry.of(op)) : null;
+        PendingOp base = op.cell() instanceof FieldsCell fields && needsObject(fields) ? last.get(Entry.of(op)) : null;
         return base != null && base.state != State.ACCEPTED;
+    }
+
+    /** Whether it may have been refused only for that. */
+    static boolean mayLackObject(ErrorCode code) {
+        return code == ErrorCode.FORBIDDEN || code == ErrorCode.STALE;
+    }
+
+    private static boolean needsObject(FieldsCell delta) {
+        return !delta.hasBase() || delta.isTouch();
     }
 }

@@ -212,7 +212,7 @@ final class Sender {
                     default -> {
                         if (rejection.code() == ErrorCode.KIND_MISMATCH && op.canBeValue()) {
                             asValues.add(op);
-                        } else if (rejection.code() == ErrorCode.FORBIDDEN && op.mayBeEarly) {
+                        } else if (Bases.mayLackObject(rejection.code()) && op.mayBeEarly) {
                             untaken.add(op);
                         } else {
                             refused.put(op, refusal(op, rejection));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
@@ -131,6 +132,19 @@ class SenderTest {
         sender.wake(DAY_MS);
         reject(ErrorCode.FORBIDDEN, nextOps());
         assertTrue(update.isCompletedExceptionally());
+    }
+
+    @Test
+    void shouldSendAgainATouchThatHasOvertakenItsObject() {
+        goLive(Level.PERSISTED);
+        var unused = sender.submit(
+                replica, "a", at -> FieldsCell.set(at, Life.of(0, DAY_MS, at.ms()), new String[0], new byte[0]));
+        reject(ErrorCode.OVERLOADED, nextOps());
+        wallMs += 1_000;
+        sender.touch(replica, "a", EntryCodec.touch(replica.cell("a").orElseThrow()));
+        reject(ErrorCode.STALE, nextOps());
+        sender.wake(DAY_MS);
+        assertEquals(2, nextOps().size());
     }
 
     @Test

@@ -70,9 +70,7 @@ public final class Staleness {
      */
     static boolean touchesNothing(Cell delta, @Nullable Cell current) {
         return delta instanceof FieldsCell touch
-                && touch.size() == 0
-                && touch.hasBase()
-                && touch.life().touchedMs() > Stamp.msOf(touch.baseTime())
+                && touch.isTouch()
                 && !(current instanceof FieldsCell object
                         && object.hasBase()
                         && compareToBase(touch.baseTime(), touch.baseWriter(), object) <= 0);
