@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -81,7 +82,7 @@ final class Questions {
             }
         }
 
-        /** A subscription that has ended meanwhile. The replica is still busy with it. */
+        /** Nobody waits for the answer any more. The replica is still busy with it. */
         record None() implements Purpose {}
     }
 
@@ -200,11 +201,27 @@ final class Questions {
     /** Nobody waits for the answers to these any more. */
     void end(long subId) {
         held.removeIf(question -> question.isOf(subId));
+        disown(question -> question.isOf(subId));
+    }
+
+    /**
+     * What is being read again of these maps is to be asked anew, as they were closed and opened since: its answer could bring an entry to
+     * a selection that has left it in between.
+     */
+    void holdBehind(Set<String> maps) {
+        held.addAll(disown(question ->
+                question.purpose() instanceof Purpose.Behind behind && !Collections.disjoint(behind.maps(), maps)));
+    }
+
+    private List<Question> disown(Predicate<Question> which) {
+        List<Question> some = new ArrayList<>();
         for (Asked asked : underWay.values()) {
-            if (asked.question.isOf(subId)) {
+            if (which.test(asked.question)) {
+                some.add(asked.question);
                 asked.question = new Question(asked.question.partition(), new Purpose.None());
             }
         }
+        return some;
     }
 
     /** Gives up what was asked of some partitions; returns it in the order of asking. */

@@ -79,6 +79,7 @@ final class Reads {
             catchingUp.put(tag, catchUp);
             if (subscriptions.tell(catchUp.maps())) {
                 outbox.letGo(); // what waits is from before
+                questions.holdBehind(catchUp.maps());
             }
             catchUp.leaveOut(sources, grid); // not before: what changed until now is in the ends of the logs
             endIfDone(catchUp);
@@ -296,8 +297,7 @@ final class Reads {
         // Digests would overtake a large chunk, which then brings an entry that has left a selection.
         Optional<Map.Entry<Integer, Cursor>> gap =
                 outbox.takeBehind(one -> !unannounced.get(one) && questions.isBeginning(one));
-        gap.ifPresent(
-                one -> askBehind(one.getKey(), one.getValue(), one.getValue().seq()));
+        gap.ifPresent(it -> askBehind(it.getKey(), it.getValue(), it.getValue().seq()));
         return gap.isPresent();
     }
 

@@ -185,14 +185,14 @@ final class Uplink {
         return new Arrival(false, List.of());
     }
 
-    /** Gives up all that is missing up to a number. */
+    /**
+     * Gives up all up to a number, also what has come between the gaps: told behind the comparison, it could bring an entry to a selection
+     * that has left it in a gap.
+     */
     private Arrival skipTo(long number) {
-        List<Forward> changes = new ArrayList<>();
-        while (received < number) {
-            received = early.isEmpty() ? number : Math.min(number, early.firstKey() - 1);
-            changes.addAll(inOrder());
-        }
-        return new Arrival(false, changes);
+        early.headMap(number, true).clear();
+        received = number;
+        return new Arrival(false, inOrder());
     }
 
     private List<Forward> inOrder() {

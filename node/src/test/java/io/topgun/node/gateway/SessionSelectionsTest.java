@@ -116,6 +116,23 @@ class SessionSelectionsTest {
         assertEquals(List.of(), mapsOfDeltas());
     }
 
+    @Test
+    void shouldNotTellOfOneThatIsOpenedAgainWhatWasBeingReadBefore() {
+        peer.session.onChanges(frame(SharedDelta.of(new Change.Omitted(0, 9, Set.of(NEW)), SessionPeer.OWN)));
+        peer.pollAll();
+        PartitionReplica.Read early = firstRead();
+        peer.receive(new Message.Unsubscribe(1));
+        peer.subscribe(2, List.of(NEW), Map.of());
+        peer.tellInterest(waitingForHub.getFirst());
+
+        peer.session.onRead(SessionPeer.chunk(early, 0, 9, List.of(entry(NEW, "job", 1))));
+
+        assertEquals(List.of(), mapsOfDeltas());
+        assertTrue(peer.asked.stream()
+                .anyMatch(asked -> asked.question() instanceof PartitionReplica.Read again
+                        && again.from().equals(early.from())));
+    }
+
     /** What was on its way then reaches a client that has opened it anew, and has said that it has nothing. */
     @Test
     void shouldCompareOneThatIsOpenedAgain() {

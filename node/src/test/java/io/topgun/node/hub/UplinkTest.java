@@ -31,19 +31,32 @@ class UplinkTest {
     @Test
     void shouldCountWhatCameBehindGapsAsReceivedAndGiveUpAllOfThemAtOnce() {
         NodeId self = new NodeId("a", 1);
-        for (long number : List.of(2L, 4L, 6L)) {
-            link.onForwarded(1, number, List.of(new Forward(0, number, Set.of(), Hubs.NO_CELLS, 0)));
-        }
+        List.of(2, 4, 6).forEach(this::arrive);
         assertEquals(Optional.of(new Hub.Received(self, 1, 6)), link.receipt(self));
         assertEquals(Optional.empty(), link.receipt(self));
         link.tick();
         assertTrue(link.onConfirmed(0, 1, 7).isWhole());
         link.tick();
-        assertEquals(
-                List.of(2L, 4L, 6L),
-                link.onConfirmed(0, 1, 7).changes().stream().map(Forward::seq).toList());
+        assertFalse(link.onConfirmed(0, 1, 7).isWhole());
         link.tick();
         assertTrue(link.onConfirmed(0, 1, 7).isWhole());
+    }
+
+    /** An entry may have entered a selection with the second, and left it with the third. */
+    @Test
+    void shouldTellNothingFromInFrontOfAGap() {
+        arrive(2);
+        link.tick();
+        link.onConfirmed(0, 1, 3);
+        arrive(4);
+        link.tick();
+        assertEquals(
+                List.of(4L),
+                link.onConfirmed(0, 1, 4).changes().stream().map(Forward::seq).toList());
+    }
+
+    private void arrive(long number) {
+        link.onForwarded(1, number, List.of(new Forward(0, number, Set.of(), Hubs.NO_CELLS, 0)));
     }
 
     /** Who opens many maps has many wishes confirmed while a large bundle is on its way. */
