@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 public interface Directory {
     ClusterView view();
 
-    /** Has a listener told the view now and whenever it changes, on any thread, one call at a time; it must not block. */
+    /** Has a listener told the view now and whenever it or a {@link #slot} changes, on any thread, one call at a time; it must not block. */
     void listen(Consumer<ClusterView> listener);
 
     /** Which slot of a partition a node has, whether its replica runs yet or not; -1 if it is not known to have one. */

@@ -32,9 +32,9 @@ public final class DistributedDirectory implements Directory {
 
     /** Called by the keeper only, one call at a time. */
     private void publish(Members members) {
-        ClusterView before = known.view();
+        Known before = known;
         known = new Known(members.view(), members.known());
-        if (!known.view().equals(before)) {
+        if (!known.equals(before)) {
             listeners.forEach(listener -> listener.accept(known.view()));
         }
     }

@@ -73,16 +73,17 @@ public final class Readiness {
     }
 
     /**
-     * A node that leaves, and stays if its store has failed, runs what it has and is given nothing; so one without memory. Another one whose disk
-     * hangs keeps its slots, though their replicas have failed by that or cannot start.
+     * A node that leaves, and stays if its store has failed, runs what it has and is given nothing; so one without memory, and another one
+     * whose disk hangs. Others keep their slots though their replicas cannot start, and none is placed instead: that is their trouble.
      */
     private boolean lacksReplica(ClusterView view, Room room, int partition) {
         int running = 0;
         int hosts = 0;
         for (NodeInfo node : view.nodes()) {
-            boolean isStuck = node.hangs() && !node.id().equals(view.self());
+            boolean isOther = !node.id().equals(view.self());
+            boolean isStuck = isOther && node.hangs();
             boolean runs =
-                    node.replicas().of(partition).isRunning() || (isStuck && directory.slot(node, partition) >= 0);
+                    node.replicas().of(partition).isRunning() || (isOther && directory.slot(node, partition) >= 0);
             running += runs ? 1 : 0;
             hosts += runs || (!node.isLeaving() && !isStuck && room.isFor(node, partition)) ? 1 : 0;
         }

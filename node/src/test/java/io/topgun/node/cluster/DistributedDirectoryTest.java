@@ -104,6 +104,17 @@ class DistributedDirectoryTest {
                             node.heard().get(second.id()),
                             node.directory().view().node(second.id()).orElseThrow()));
         }
+        CompletableFuture<Void> placed = new CompletableFuture<>();
+        CompletableFuture<Void> listens = new CompletableFuture<>();
+        first.directory().listen(view -> {
+            listens.complete(null);
+            if (first.directory().slot(view.node(third.id()).orElse(view.own()), 7) == 2) {
+                placed.complete(null);
+            }
+        });
+        listens.join();
+        third.directory().host(7, 2); // the view stays as it is
+        await().atMost(PATIENCE).until(placed::isDone);
         third.directory().leave();
         await().atMost(PATIENCE)
                 .until(() ->

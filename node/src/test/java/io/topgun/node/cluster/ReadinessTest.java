@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,6 +28,7 @@ class ReadinessTest {
     /** A directory whose nodes are set by the test. */
     private static final class Nodes implements Directory {
         private final List<Consumer<ClusterView>> listeners = new ArrayList<>();
+        private final Set<NodeId> withSlots = new HashSet<>();
         private ClusterView view = new ClusterView(id(1), List.of(node(1, false, Replicas.NONE)));
 
         synchronized void set(NodeInfo... nodes) {
@@ -49,10 +51,9 @@ class ReadinessTest {
             listener.accept(view);
         }
 
-        /** A node that has handed a partition over has been given it again. */
         @Override
         public int slot(NodeInfo node, int partition) {
-            return node.replicas().of(partition) == ReplicaState.ABSENT ? -1 : 0;
+            return withSlots.contains(node.id()) ? 0 : -1;
         }
 
         @Override
@@ -104,22 +105,34 @@ class ReadinessTest {
         assertTrue(readiness.whenSettled().toCompletableFuture().isDone());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldNotWaitForReplicasOnADiskThatHangs(boolean hasAnotherRoom) {
+    @Test
+    void shouldNotWaitForReplicasOnADiskThatHangs() {
         Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
         NodeInfo own = node(1, false, all(ReplicaState.LIVE));
-        NodeInfo stuck = node(2, false, all(hasAnotherRoom ? ReplicaState.HANDED_OVER : ReplicaState.ABSENT));
-        NodeInfo third = node(3, !hasAnotherRoom, Replicas.NONE);
-        nodes.set(own, stuck, third);
+        NodeInfo stuck = node(2, false, Replicas.NONE);
+        nodes.set(own, stuck);
         assertEquals(Optional.of("replicas are being placed"), readiness.whyNot());
-        nodes.set(own, stuck.fault(NodeInfo.HANGS), third);
+        nodes.set(own, stuck.fault(NodeInfo.HANGS));
+        assertEquals(Optional.empty(), readiness.whyNot());
+    }
+
+    /** As where its journal cannot be replayed. It would not get its vote for locks either. */
+    @Test
+    void shouldNotWaitForAReplicaThatDoesNotStartInTheSlotOfAnotherNode() {
+        Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
+        NodeInfo own = node(1, false, all(ReplicaState.LIVE));
+        NodeInfo other = node(2, false, all(ReplicaState.LIVE).with(7, ReplicaState.STORED));
+        nodes.set(own, other);
+        assertEquals(Optional.of("replicas are being placed"), readiness.whyNot());
+        nodes.withSlots.add(other.id());
+        nodes.set(own, other);
         assertEquals(Optional.empty(), readiness.whyNot());
     }
 
     @Test
     void shouldWaitForItsOwnReplicasWhileItsDiskHangs() {
         Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
+        nodes.withSlots.add(id(1));
         nodes.set(
                 node(1, false, all(ReplicaState.STORED)).fault(NodeInfo.HANGS), node(2, false, all(ReplicaState.LIVE)));
         assertFalse(readiness.isSettledOnce());
