@@ -27,7 +27,7 @@ final class Voters {
                 staying(voters, view).map(NodeInfo::storeId).collect(Collectors.toCollection(LinkedHashSet::new));
         int staying = next.size();
         view.nodes().stream()
-                .filter(node -> !node.isLeaving() && node.isReachable())
+                .filter(node -> !node.isLeaving() && node.isReachable() && !node.hangs())
                 .map(NodeInfo::storeId)
                 .takeWhile(node -> next.size() < MAX)
                 .forEach(next::add);

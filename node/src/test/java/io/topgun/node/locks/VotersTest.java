@@ -124,6 +124,15 @@ class VotersTest {
         assertTrue(Voters.areEnough(Set.of(2L, 3L, 4L), view));
     }
 
+    /** The one that is gone would not get it back. */
+    @Test
+    void shouldGiveNoVoteToANodeWhoseDiskHangs() {
+        List<NodeInfo> nodes = List.of(node(1, true, false), node(2, true, false), faulty(3, false, NodeInfo.HANGS));
+        ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);
+
+        assertEquals(Optional.empty(), Voters.next(Set.of(1L, 2L, 4L), view));
+    }
+
     @Test
     void shouldHaveWhoLeavesWaitWhileItsVoteIsMissed() {
         assertTrue(Voters.areEnough(Set.of(1L, 2L, 3L), cluster(1, 2, -3)));
