@@ -72,7 +72,9 @@ public final class FencedLock {
                         Lease lease = new Lease(locks.leaseMs(), askedNanos, System::nanoTime);
                         Hold hold = new Hold(owner, answer.fence(), lease, locks).begin();
                         held = true;
-                        return Optional.of(hold);
+                        if (!locks.isClosed()) { // else it is being released
+                            return Optional.of(hold);
+                        }
                     }
                     case REFUSED -> throw answer.failure();
                     case TAKEN, OVER -> {

@@ -106,6 +106,20 @@ class FencedLockTest {
     }
 
     @Test
+    void shouldNotBeHadByWhoWaitsWhileItsClientIsClosed() throws Exception {
+        Hold before = acquire(locks(LockNodes.TOKEN, 60_000).get(NAME));
+        Locks closing = locks(LockNodes.TOKEN, 12_000);
+        FutureTask<Optional<Hold>> waiting =
+                new FutureTask<>(() -> closing.get(NAME).acquire(LONG));
+        Thread.ofVirtual().start(waiting);
+        first.awaitRequest("waitMs=4000");
+        closing.close();
+        before.close();
+        ExecutionException failure = assertThrows(ExecutionException.class, waiting::get);
+        assertInstanceOf(ProtocolException.class, failure.getCause());
+    }
+
+    @Test
     void shouldBeHadWhateverItsName() throws Exception {
         for (String name : List.of("..", "nightly report", "a+b%2Fc/d?e&f#ü")) {
             assertTrue(acquire(locks.get(name)).isHeld());
