@@ -3,6 +3,7 @@ import { WebSocket } from 'ws';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import type { AckLevel, ClientOptions } from './api.ts';
+import { isVisible } from './cell.ts';
 import { FOREVER } from './life.ts';
 import type { Level } from './message.ts';
 import { valueCell } from './value-cell.ts';
@@ -270,6 +271,40 @@ describe('the values of an OR-Map', () => {
     expect(values.get('k')).toEqual(['1', 1, { a: 1 }, [1], null, '162,97,97,1']);
     values.remove('k', { a: 1 });
     expect(values.get('k')).toEqual(['1', 1, [1], null, '162,97,97,1']);
+  });
+});
+
+describe('a removal from a set', () => {
+  it('that finds nothing because of an earlier one fails with that', async () => {
+    const client = connect();
+    client.connection.pause();
+    const tags = client.getORMap<string>('tags');
+    await tags.loaded;
+    tags.add('k', 'x');
+    expect(await tags.remove('k', 'y').server).toMatchObject({ ok: true });
+    tags.remove('k', 'x');
+    const again = tags.remove('k', 'x');
+    await client.close();
+    expect(await again.server).toMatchObject({ ok: false, code: 'CLOSED' });
+  });
+
+  it('also takes what only an earlier one hides', async () => {
+    const tags = (await live(connect())).getORMap<string>('tags');
+    await tags.synced;
+    await tags.add('k', 'x').server;
+    const removed: number[] = [];
+    peer.script = (message, self) => {
+      if (message.type !== 'OPS') return null;
+      for (const { cell } of message.block.entries) {
+        if (cell.kind === 'or' && !isVisible(cell, 0)) removed.push(cell.tags.length);
+      }
+      return removed.length === 1 ? [] : [self.ack(message)];
+    };
+    tags.remove('k', 'x');
+    await until('the first is on its way', () => removed.length === 1);
+    tags.add('k', 'x');
+    await tags.remove('k', 'x').server;
+    expect(removed).toEqual([1, 2]);
   });
 });
 

@@ -1,6 +1,8 @@
 import type { LiveOrMap } from './api.ts';
 import { addDelta, removeDelta } from './delta.ts';
 import { live } from './live.ts';
+import { mergeTags } from './or-cell.ts';
+import { partitionOf } from './partition.ts';
 import type { Replica } from './replica.ts';
 import type { Writes } from './writes.ts';
 
@@ -13,8 +15,13 @@ export function liveOrMap<T>(replica: () => Replica, writes: Writes): LiveOrMap<
     add: (key, value) =>
       writes.submit(replica(), key, (stamp, limits) => addDelta(value, stamp, limits)),
     remove: (key, value) =>
-      writes.submitWhenLoaded(replica(), key, (stamp, limits, cell) =>
-        removeDelta(cell?.kind === 'or' ? cell : undefined, value, stamp, limits),
-      ),
+      writes.submitWhenLoaded(replica(), key, (stamp, limits, cell) => {
+        // Also what only a removal hides that the server has not taken, and may never take.
+        const confirmed = replica().slices[partitionOf(key)]?.cells.get(key);
+        const [shown = null, hidden = null] = [...new Set([cell, confirmed])].map((it) =>
+          removeDelta(it?.kind === 'or' ? it : undefined, value, stamp, limits),
+        );
+        return shown && hidden ? mergeTags(shown, hidden) : (shown ?? hidden);
+      }),
   });
 }

@@ -1,6 +1,7 @@
-import type { LocalResult, Rejection } from './api.ts';
+import type { LocalResult, Rejection, ServerResult } from './api.ts';
 import { CborReader } from './cbor-reader.ts';
 import { decodeCanonical } from './cell-reader.ts';
+import { Deferred } from './deferred.ts';
 import { stampOfDelta } from './delta.ts';
 import { TopGunError } from './error.ts';
 import { KEPT_LIMITS } from './limits.ts';
@@ -28,6 +29,7 @@ export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
   const { writer, map, key, at, by = 0, isDone = false } = stored;
   try {
     const [, cell] = decodeCanonical(new CborReader(stored.cell, KEPT_LIMITS));
+    const server: Deferred<ServerResult> = new Deferred();
     return {
       id,
       name: { writer, id: stored.id },
@@ -45,9 +47,9 @@ export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
       isDone,
       isAdopted: true,
       isQuiet: false,
-      server: new Promise(ignore),
+      server: server.promise,
       settleLocal: ignore,
-      settleServer: ignore,
+      settleServer: server.resolve,
     };
   } catch (error) {
     const code = error instanceof TopGunError ? error.code : 'INVALID_VALUE';

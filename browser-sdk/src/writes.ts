@@ -1,12 +1,5 @@
-import type {
-  AckLevel,
-  LocalResult,
-  RejectedWrite,
-  Rejection,
-  ServerResult,
-  Write,
-} from './api.ts';
-import type { Cell } from './cell.ts';
+import type { RejectedWrite, Rejection, ServerResult, Write } from './api.ts';
+import { type Cell, isVisible } from './cell.ts';
 import type { HybridClock } from './clock.ts';
 import { touchDelta } from './delta.ts';
 import { invalidValue, TopGunError } from './error.ts';
@@ -91,7 +84,7 @@ export class Writes {
   ): Omit<Write, 'id'> {
     try {
       const delta = this.#deltaOf(replica, key, stamp, make);
-      if (delta === null) return nothingToDo(stamp);
+      if (delta === null) return nothingToDo(stamp, this.#removals(replica, key));
       return this.#sender.submit({ id, map: replica.map, key, cell: delta, stamp, by });
     } catch (error) {
       if (!(error instanceof TopGunError)) throw error;
@@ -100,6 +93,13 @@ export class Writes {
       this.#rejected({ item, rejection, isAdopted: false });
       return refused(rejection);
     }
+  }
+
+  /** What becomes of those of a key that the server has not confirmed. */
+  #removals(replica: Replica, key: string): Promise<ServerResult>[] {
+    return (replica.isPending(key) ? [...this.#sender.outbox.all()] : [])
+      .filter((op) => op.key === key && op.map === replica.map && !isVisible(op.cell, 0))
+      .map((op) => op.server);
   }
 
   #deltaOf(replica: Replica, key: string, stamp: Stamp, make: DeltaMaker): Cell | null {
@@ -136,10 +136,9 @@ function refused(rejection: Rejection): Omit<Write, 'id'> {
   return { local: Promise.resolve(rejection), server: Promise.resolve(rejection) };
 }
 
-/** As a remove of what is not there: done at every level without asking anybody. */
-function nothingToDo(stamp: Stamp): Omit<Write, 'id'> {
-  const local: LocalResult = { ok: true };
-  const level: AckLevel = 'replicated';
-  const server: ServerResult = { ok: true, level, stamp };
-  return { local: Promise.resolve(local), server: Promise.resolve(server) };
+/** As a remove of what is not there: done at every level, but only as far as the removals are that may be why. */
+function nothingToDo(stamp: Stamp, removals: Promise<ServerResult>[]): Omit<Write, 'id'> {
+  const done: ServerResult = { ok: true, level: 'replicated', stamp };
+  const server = Promise.all(removals).then((all) => all.find((it) => !it.ok) ?? all[0] ?? done);
+  return { local: Promise.resolve({ ok: true }), server };
 }

@@ -130,7 +130,7 @@ public final class LiveMap<T> extends Live<T> {
                 return write.get();
             }
         }
-        return CompletableFuture.completedFuture(Level.REPLICATED); // nothing to change is done at every level
+        return client.write(sender -> sender.afterRemovals(replica, key));
     }
 
     public CompletableFuture<Level> delete(String key) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A map from text to sets of values: each is there once, what is added concurrently stays, a remove takes what it has seen. Values are
@@ -54,16 +55,18 @@ public final class LiveOrMap<T> extends Live<List<T>> {
 
     /** Compares before its turn, as that takes long where there are many, and an application's {@code equals} may wait. */
     private CompletableFuture<Level> remove(String key, Predicate<byte[]> isIt) {
-        // Where there is nothing to do, that is done at every level.
         return seen(replica, key, isIt)
                 .map(seen -> client.write(sender -> sender.remove(replica, key, seen))
                         .orElseGet(() -> remove(key, isIt)))
-                .orElseGet(() -> CompletableFuture.completedFuture(Level.REPLICATED));
+                .orElseGet(() -> client.write(sender -> sender.afterRemovals(replica, key)));
     }
 
-    /** What a client has to remove of a set. */
+    /** What a client has to remove of a set; also what only a removal hides that the server has not taken, and may never take. */
     static Optional<OrCell> seen(Replica replica, String key, Predicate<byte[]> isIt) {
-        return replica.cell(key).flatMap(cell -> cell instanceof OrCell set ? set.part(isIt) : Optional.empty());
+        return Stream.concat(replica.cell(key).stream(), replica.confirmedCell(key).stream())
+                .distinct()
+                .flatMap(cell -> cell instanceof OrCell set ? set.part(isIt).stream() : Stream.empty())
+                .reduce(OrCell::merge);
     }
 
     /** Others may have written it with fields that this type lacks, or without some that it has. */

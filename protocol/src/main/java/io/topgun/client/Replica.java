@@ -167,7 +167,7 @@ final class Replica {
         return own != null ? Optional.of(own).filter(this::isSelected) : confirmedCell(key);
     }
 
-    private Optional<Cell> confirmedCell(String key) {
+    Optional<Cell> confirmedCell(String key) {
         return slice(Partitions.of(key)).get(key);
     }
 

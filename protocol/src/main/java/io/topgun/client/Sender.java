@@ -17,6 +17,7 @@ import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -132,6 +134,17 @@ final class Sender {
             return OrCell.remove(tags.isEmpty() ? List.of(stamp) : tags, stamp.ms());
         };
         return Optional.of(submit(replica, key, delta, adds).result());
+    }
+
+    /** For a call that finds nothing to change: it is done at every level, but only as far as the removals are that may be why. */
+    CompletableFuture<Level> afterRemovals(Replica replica, String key) {
+        CompletableFuture<Level> all = CompletableFuture.completedFuture(Level.REPLICATED);
+        for (PendingOp op :
+                replica.writes(key).filter(it -> !it.cell().isVisible(0)).toList()) {
+            outbox.addCall(op);
+            all = all.thenCombine(op.result(), BinaryOperator.minBy(Comparator.naturalOrder()));
+        }
+        return all;
     }
 
     /** As a write, because an entry was read. Of several that wait the last one is kept. */

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +59,17 @@ class LiveOrMapTest {
         assertFalse(labels.remove("a", other).isDone());
         assertEquals(List.of(), labels.get("a"));
         assertEquals(0, labels.size());
-        assertTrue(labels.remove("a", other).isDone(), "there is nothing left to remove");
+    }
+
+    @Test
+    void shouldBeDoneWithARemovalOfNothingOnlyWhenThoseBeforeItAre() {
+        write(labels.add("a", "x"));
+        assertTrue(labels.remove("a", "y").isDone());
+        write(labels.remove("a", "x"));
+        CompletableFuture<Level> again = labels.remove("a", "x");
+        assertFalse(again.isDone());
+        client.close();
+        assertThrows(CompletionException.class, again::join);
     }
 
     private record Label(String name, @Nullable String color) {}

@@ -121,7 +121,7 @@ class OnceTest {
         private CompletableFuture<Level> remove(byte[] value) {
             return LiveOrMap.seen(sets, KEY, own -> Arrays.equals(own, value))
                     .map(seen -> sender.remove(sets, KEY, seen).orElseThrow())
-                    .orElse(CompletableFuture.completedFuture(Level.REPLICATED));
+                    .orElseGet(() -> sender.afterRemovals(sets, KEY));
         }
 
         private void flush() {
