@@ -44,6 +44,7 @@ export class Bench {
   );
 
   constructor(store: Store, ack?: Level) {
+    vi.spyOn(performance, 'now').mockReturnValue(0); // the clock counts what passes of that, too
     this.replica.setStatus('local');
     this.sender = new Sender({
       clock: this.clock,
