@@ -424,6 +424,10 @@
           <name>!lint.skip</name>
         </property>
       </activation>
+      <properties>
+        <!-- Immutable asks every path through a Scala class's ancestors: minutes for one that extends a collection. -->
+        <errorprone>-Xplugin:ErrorProne -Xep:Immutable:OFF -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -438,8 +442,6 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <!-- Immutable asks every path through a Scala class's ancestors: minutes for one that extends a collection. -->
-                  <arg>-Xplugin:ErrorProne -Xep:Immutable:OFF -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -466,6 +468,25 @@
                   </path>
                 </annotationProcessorPaths>
               </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${errorprone}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <!-- Its hundreds of warnings take half of the time; of these, tests get those that find one which cannot fail. -->
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${errorprone} -XepDisableAllWarnings -Xep:MissingFail:WARN -Xep:AssertionFailureIgnored:WARN -Xep:UnusedVariable:WARN -Xep:UnusedMethod:WARN</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>

@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
+const tags = [{ name: 'slow', description: 'Left out by ./topgun test, unless with --all.' }];
+
 /** Three projects: `unit` needs nothing, `node` a real node process, `browser` a Chromium. */
 const config: ViteUserConfig = defineConfig({
   test: {
@@ -19,7 +21,7 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'node',
-          tags: [{ name: 'slow', description: 'Left out by ./topgun test, unless with --all.' }],
+          tags,
           include: ['test/node/**/*.test.ts'],
           testTimeout: 60_000,
           hookTimeout: 330_000,
@@ -30,6 +32,7 @@ const config: ViteUserConfig = defineConfig({
       {
         test: {
           name: 'browser',
+          tags,
           include: ['test/browser/**/*.test.ts'],
           expect: { poll: { timeout: 40_000, interval: 20 } },
           testTimeout: 60_000,

@@ -63,7 +63,7 @@ async function progress(person: GridPage): Promise<Progress> {
   return await person.page.evaluate(() => ({ written: window.written, acked: window.acked }));
 }
 
-describe('a node killed under a page’s writes', () => {
+describe('a node killed under a page’s writes', { tags: 'slow' }, () => {
   it('has after its restart all that it acknowledged, and gets the rest', async () => {
     const writer = await newPerson();
     await startWriting(writer);

@@ -151,6 +151,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendAClientOnThatKnowsOnlyANodeThatIsFull() throws Exception {
         List<Socket> others = new ArrayList<>();
         try (NodeProcess full = start("1", "topgun.http.connections-max = 400, topgun.session.hello-timeout = 5m");
@@ -257,6 +258,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTakeOnlyNodesWithACertificateOfItsAuthority() throws Exception {
         String ours = tls("ours");
         try (NodeProcess first = start("1", ours);

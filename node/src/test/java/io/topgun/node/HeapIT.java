@@ -72,6 +72,7 @@ class HeapIT {
 
     /** Told to all of them at once, or read for all, it would be 100 MB, and as much for each copy. */
     @Test
+    @Tag("slow")
     void shouldBringALargeEntryToAHundredSelectionsThatItEntersAtOnce() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "", "-Xmx160m");
                 TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + node.port())) {

@@ -70,6 +70,7 @@ class JavaClientIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldMergeWhatTwoWroteWhileTheirNodeWasAway() throws Exception {
         Queue<Change<Todo>> told = new ConcurrentLinkedQueue<>();
         try (NodeProcess node = NodeProcess.start(dir.resolve("1"), "", SMALL);

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +152,7 @@ class RightsIT {
 
     /** The client is refused until it has the next one, which the provider signed with another key. */
     @Test
+    @Tag("slow")
     void shouldCloseWhenTheTokenEndsAndTakeTheNextOne() throws Exception {
         Instant later = Instant.now().plus(Duration.ofHours(1));
         try (NodeProcess node = start()) {
@@ -185,6 +187,7 @@ class RightsIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldSendOnWhoHasTooManyConnectionsUntilOneIsGone() throws Exception {
         Instant end = Instant.now().plus(Duration.ofHours(1));
         String ada = issuer.token("ada", end);

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class SlowReaderIT {
     private Path dir;
 
     @Test
+    @Tag("slow")
     @Timeout(150)
     void shouldStaySmallAndEndEqualWhenASubscriberStopsReading() throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "topgun.session.idle-timeout = 10 minutes");

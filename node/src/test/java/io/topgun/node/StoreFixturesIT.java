@@ -6,6 +6,7 @@ import io.topgun.protocol.Message;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,14 @@ class StoreFixturesIT {
     private Path dir;
 
     @ParameterizedTest
-    @ValueSource(strings = {"store-v1.json", "store-v2.json", "store-v3.json", "store-v4.json"})
+    @Tag("slow")
+    @ValueSource(strings = {"store-v2.json", "store-v3.json"})
+    void soItIsWithThoseBetween(String name) throws Exception {
+        shouldShowWhatTheVersionShowedThatWroteTheStore(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"store-v1.json", "store-v4.json"})
     void shouldShowWhatTheVersionShowedThatWroteTheStore(String name) throws Exception {
         StoreFixture fixture = StoreFixture.load(name);
         StoreContent content = fixture.content();

@@ -152,6 +152,7 @@ class ImportIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellAgainOfARowThatTheNodeRejectedBeforeItWasKilled() throws Exception {
         count("rejected", "5000");
         Path file = manyRows();
