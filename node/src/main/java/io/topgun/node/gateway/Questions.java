@@ -191,7 +191,7 @@ final class Questions {
      */
     boolean isDone(ReadReply reply, int digestsMax) {
         Asked asked = underWay.get(reply.tag());
-        boolean done = !(reply instanceof ReadReply.Digests) || asked == null || ++asked.digests == digestsMax;
+        boolean done = !(reply instanceof ReadReply.Digests) || asked == null || ++asked.digests >= digestsMax;
         if (done) {
             underWay.remove(reply.tag());
         }
@@ -206,11 +206,12 @@ final class Questions {
 
     /**
      * What is being read again of these maps is to be asked anew, as they were closed and opened since: its answer could bring an entry to
-     * a selection that has left it in between.
+     * a selection that has left it in between. A comparison brings none, and has to stay in front of the FETCHes that wait for it.
      */
     void holdBehind(Set<String> maps) {
-        held.addAll(disown(question ->
-                question.purpose() instanceof Purpose.Behind behind && !Collections.disjoint(behind.maps(), maps)));
+        held.addAll(disown(question -> question.purpose() instanceof Purpose.Behind behind
+                && !behind.from().equals(Cursor.NOWHERE)
+                && !Collections.disjoint(behind.maps(), maps)));
     }
 
     private List<Question> disown(Predicate<Question> which) {
