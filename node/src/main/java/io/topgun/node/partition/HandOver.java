@@ -89,14 +89,19 @@ final class HandOver {
         return isBegun && heirs().stream().allMatch(heir -> hasAll(heir, state));
     }
 
-    /** What to note at the end: that nobody has to read what is left here, if an heir has everything. */
+    /**
+     * What to note at the end: that nobody has to read what is left here, if an heir has everything. Of a node that leaves, whose disk may be
+     * deleted next, if all have; one that stays would be given the partition again and again while an heir does not answer.
+     */
     List<Event> lastNote(PartitionState state) {
-        long storeId = ports.directory().view().own().storeId();
+        NodeInfo own = ports.directory().view().own();
+        long storeId = own.storeId();
         boolean isNoted = state.isBlank() || state.handedOverIn() == storeId;
         boolean isDispensable = !isNoted
                 && wasLive
                 && ports.storeFault().get().isEmpty()
-                && heirs().stream().anyMatch(heir -> hasAll(heir, state));
+                && heirs().stream().anyMatch(heir -> hasAll(heir, state))
+                && (!own.isLeaving() || isDone(state));
         return isDispensable
                 ? Stream.concat(notes.last(state).stream(), Stream.of(new Event.HandedOver(storeId)))
                         .toList()

@@ -73,6 +73,25 @@ class HandOverTest {
         }
     }
 
+    /** The third may hang: with the disk of who leaves, what two had would be on one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotHaveHandedOverToOneOfTwoWhenItsNodeLeaves(boolean isLeaving) {
+        try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.hand-over-timeout", "4s"))) {
+            ReplicaCluster.Machine first = cluster.machines.getFirst();
+            NodeId third = cluster.machines.get(2).running().view().self();
+            cluster.lose(message -> message instanceof Replication.Compared compared
+                    && compared.who().equals(third));
+            first.write(Level.REPLICATED, "k", value(5, 1)).join();
+            if (isLeaving) {
+                first.leave();
+            }
+            first.handOver();
+            await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
+            assertEquals(isLeaving ? ReplicaState.STORED : ReplicaState.HANDED_OVER, first.stored());
+        }
+    }
+
     @Test
     void shouldHandOverWhatItWasShippedWhenTheDiskOfTheSenderIsLost() {
         try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.hand-over-timeout", "1h"))) {

@@ -145,6 +145,15 @@ final class ReplicaCluster implements AutoCloseable {
             running().replica.tell(new PartitionReplica.Stop());
         }
 
+        void leave() {
+            synchronized (ReplicaCluster.this) {
+                NodeInfo now = running().info;
+                running().info =
+                        new NodeInfo(now.id(), now.storeId(), now.incarnation(), "", true, true, now.replicas());
+            }
+            changed();
+        }
+
         boolean hasReplica() {
             return running().replicas.reachable(PARTITION).isPresent();
         }
