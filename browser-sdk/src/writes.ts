@@ -4,6 +4,7 @@ import type { HybridClock } from './clock.ts';
 import { touchDelta } from './delta.ts';
 import { invalidValue, TopGunError } from './error.ts';
 import { isKey, type Limits } from './limits.ts';
+import type { PendingOp } from './outbox.ts';
 import type { Replica } from './replica.ts';
 import type { Sender } from './sender.ts';
 import type { Stamp } from './stamp.ts';
@@ -84,7 +85,7 @@ export class Writes {
   ): Omit<Write, 'id'> {
     try {
       const delta = this.#deltaOf(replica, key, stamp, make);
-      if (delta === null) return nothingToDo(stamp, this.#removals(replica, key));
+      if (delta === null) return nothingToDo(stamp, this.#lastRemoval(replica, key));
       return this.#sender.submit({ id, map: replica.map, key, cell: delta, stamp, by });
     } catch (error) {
       if (!(error instanceof TopGunError)) throw error;
@@ -95,11 +96,15 @@ export class Writes {
     }
   }
 
-  /** What becomes of those of a key that the server has not confirmed. */
-  #removals(replica: Replica, key: string): Promise<ServerResult>[] {
-    return (replica.isPending(key) ? [...this.#sender.outbox.all()] : [])
-      .filter((op) => op.key === key && op.map === replica.map && !isVisible(op.cell, 0))
-      .map((op) => op.server);
+  /** Of a value or from a set, among what the server has not confirmed. */
+  #lastRemoval(replica: Replica, key: string): PendingOp | undefined {
+    return (replica.isPending(key) ? [...this.#sender.outbox.all()] : []).findLast(
+      (op) =>
+        op.key === key &&
+        op.map === replica.map &&
+        op.cell.kind !== 'fields' &&
+        !isVisible(op.cell, 0),
+    );
   }
 
   #deltaOf(replica: Replica, key: string, stamp: Stamp, make: DeltaMaker): Cell | null {
@@ -136,9 +141,8 @@ function refused(rejection: Rejection): Omit<Write, 'id'> {
   return { local: Promise.resolve(rejection), server: Promise.resolve(rejection) };
 }
 
-/** As a remove of what is not there: done at every level, but only as far as the removals are that may be why. */
-function nothingToDo(stamp: Stamp, removals: Promise<ServerResult>[]): Omit<Write, 'id'> {
+/** As a remove of what is not there: done at every level, unless a removal may be why. Then it goes as that one does. */
+function nothingToDo(stamp: Stamp, removal?: PendingOp): Omit<Write, 'id'> {
   const done: ServerResult = { ok: true, level: 'replicated', stamp };
-  const server = Promise.all(removals).then((all) => all.find((it) => !it.ok) ?? all[0] ?? done);
-  return { local: Promise.resolve({ ok: true }), server };
+  return { local: Promise.resolve({ ok: true }), server: removal?.server ?? Promise.resolve(done) };
 }

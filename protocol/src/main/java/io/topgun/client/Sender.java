@@ -17,7 +17,6 @@ import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,7 +26,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -136,15 +134,12 @@ final class Sender {
         return Optional.of(submit(replica, key, delta, adds).result());
     }
 
-    /** For a call that finds nothing to change: it is done at every level, but only as far as the removals are that may be why. */
+    /** For a call that finds nothing to change: done at every level, unless removals may be why. Then it goes as the last of them does. */
     CompletableFuture<Level> afterRemovals(Replica replica, String key) {
-        CompletableFuture<Level> all = CompletableFuture.completedFuture(Level.REPLICATED);
-        for (PendingOp op :
-                replica.writes(key).filter(it -> !it.cell().isVisible(0)).toList()) {
-            outbox.addCall(op);
-            all = all.thenCombine(op.result(), BinaryOperator.minBy(Comparator.naturalOrder()));
-        }
-        return all;
+        Optional<PendingOp> last =
+                replica.writes(key).filter(op -> !op.cell().isVisible(0)).reduce((earlier, later) -> later);
+        last.ifPresent(outbox::addCall);
+        return last.map(PendingOp::result).orElseGet(() -> CompletableFuture.completedFuture(Level.REPLICATED));
     }
 
     /** As a write, because an entry was read. Of several that wait the last one is kept. */

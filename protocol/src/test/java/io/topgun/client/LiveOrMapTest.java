@@ -62,7 +62,7 @@ class LiveOrMapTest {
     }
 
     @Test
-    void shouldBeDoneWithARemovalOfNothingOnlyWhenThoseBeforeItAre() {
+    void shouldBeDoneWithARemovalOfNothingOnlyWhenTheOneBeforeItIs() {
         write(labels.add("a", "x"));
         assertTrue(labels.remove("a", "y").isDone());
         write(labels.remove("a", "x"));
