@@ -34,7 +34,7 @@ export interface Write {
   readonly server: Promise<ServerResult>;
 }
 
-/** `local`: what this browser has kept; `synced`: live, complete as of the last frame. */
+/** `local`: what this browser has kept, also while it is repaired; `synced`: live, complete as of the last frame. */
 export type MapStatus = 'loading' | 'local' | 'synced';
 
 export interface Change<T> {

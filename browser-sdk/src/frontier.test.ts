@@ -87,6 +87,15 @@ describe('the frontier of a partition', () => {
     expect([cellOf(one), cellOf(two)]).toEqual([undefined, value(3, undefined)]);
   });
 
+  it('is not taken from the chunk of another map, which may have overtaken changes', () => {
+    const one = subscribe('one');
+    subscribe('two');
+    asItWasLeft(one);
+    subscriptions.handle(snapshot(2, { map: 'two', key: KEY, cell: value(9, 1) }, 3));
+    subscriptions.handle({ type: 'SYNCED', subId: 1 });
+    expect(cellOf(one)).toEqual(value(3, undefined));
+  });
+
   it('waits until the client is caught up, as a touch may be missing', () => {
     const life = { expiresMs: 0, idleMs: 5, touchedMs: 1 };
     const one = subscribe('one');
@@ -195,4 +204,29 @@ describe('the frontier of a partition', () => {
     // The server will say what becomes of it.
     expect([one.get(KEY), one.size]).toEqual([7, 1]);
   });
+});
+
+it('a map is not synced while it is repaired', () => {
+  const one = subscribe('one');
+  subscriptions.handle({ type: 'SYNCED', subId: 1 });
+  subscriptions.handle(digest());
+  expect(one.status).toBe('synced');
+  subscriptions.handle(digest(new Uint8Array(8).fill(1)));
+  expect(one.status).toBe('local');
+  const place = { subId: 1, map: 'one', partition: PARTITION, depth: 0 };
+  subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block: blockOf([]) });
+  expect(one.status).toBe('synced');
+});
+
+it('a map that was one too many is not asked for twice on the next connection', () => {
+  const asked: unknown[] = [];
+  subscriptions = new Subscriptions(new HybridClock(() => 0, 'me'), (all) => asked.push(...all));
+  const [one] = [subscribe('one'), subscribe('two')];
+  subscriptions.goLive();
+  subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 2 });
+  subscriptions.goOffline();
+  subscriptions.goLive();
+  asked.length = 0;
+  subscriptions.remove(one);
+  expect(asked).toEqual([{ type: 'UNSUBSCRIBE', subId: 1 }]);
 });

@@ -64,6 +64,17 @@ describe('the position of a selection', () => {
     expect([seq(), replica.size]).toEqual([10, 0]);
   });
 
+  it('is none behind a repair that may have overtaken it', () => {
+    const place = { subId: 1, map: NAME, partition, depth: 0 };
+    const digests = new Uint8Array(8).fill(1);
+    subscriptions.handle({ type: 'DIGEST', ...place, ref: 0, seq: 11, digests });
+    tell(9);
+    subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block: blockOf([]) });
+    expect(seq()).toBeUndefined();
+    tell(10, update(2, { state: 'done' }));
+    expect([seq(), replica.size]).toEqual([10, 0]);
+  });
+
   it('goes back to a change that brings an entry behind a later chunk', () => {
     endChunks(11);
     tell(9);

@@ -50,9 +50,10 @@ export class Repair {
   readonly #surplus: Set<string> = new Set();
   #root: Uint8Array = new Uint8Array(0);
   #position: Position | null = null;
-  #frontierMs = 0;
   /** From another replica. */
   #isMoving = false;
+  /** What its digests have told last. */
+  frontierMs = 0;
   done = false;
 
   constructor(
@@ -77,6 +78,11 @@ export class Repair {
     this.#slice.observer = null;
   }
 
+  /** Whether changes have come since the first digest. */
+  hasLive(): boolean {
+    return this.#since.size > 0;
+  }
+
   /** The server has pruned meanwhile. */
   overtake(): void {
     this.#isOvertaken = true;
@@ -92,8 +98,8 @@ export class Repair {
       this.#slice.position = null;
       this.#isMoving = true;
     }
-    this.#frontierMs = digest.frontierMs ?? this.#frontierMs;
-    this.#replica.prune(this.#partition, this.#frontierMs);
+    this.frontierMs = digest.frontierMs ?? this.frontierMs;
+    this.#replica.prune(this.#partition, this.frontierMs);
     if (this.#position !== null && this.#position.storeId !== position.storeId) this.#restart();
     // What came live behind the first digest may be missing before a later one: that position is not reached.
     this.#position ??= position;
@@ -295,7 +301,7 @@ export class Repair {
     this.#receding.closeShares(this.#replica, before, now);
     // What a selection has no more was changed most of the time, of which there is no sign.
     if (this.#isMoving && (now !== undefined || !this.#replica.part)) {
-      this.#receding.keep(this.#replica, key, before, now, this.#frontierMs);
+      this.#receding.keep(this.#replica, key, before, now, this.frontierMs);
     }
     this.#replica.put(this.#partition, key, now);
   }

@@ -18,6 +18,7 @@ import { Receding } from './receding.ts';
 import { type Question, Repair } from './repair.ts';
 import { PLAN, type RepairPlan } from './repair-plan.ts';
 import type { Replica } from './replica.ts';
+import type { Slice } from './slice.ts';
 import { isBefore, type Position } from './store.ts';
 import { warn } from './warn.ts';
 
@@ -28,6 +29,8 @@ interface Subscription {
   readonly repairs: Map<number, Repair>;
   /** The server has sent every partition in which something changed. */
   isSent: boolean;
+  /** Refused on this connection, for there were too many. */
+  isSurplus?: boolean;
 }
 
 const SUBSCRIBES_PER_FRAME = 100;
@@ -42,7 +45,10 @@ export class Subscriptions {
   readonly #byMap: Map<string, Replica> = new Map();
   /** The stores that this connection has named. */
   readonly #stores: Map<number, { storeId: string; incarnation: number }> = new Map();
-  /** What this connection has told of frontiers, by store and partition: what was read before may come behind. */
+  /**
+   * The FRONTIERs of this connection, by store and partition: what was read before may come behind. Not what chunks and digests tell,
+   * which overtake the changes of other maps.
+   */
   readonly #frontiers: Map<string, number> = new Map();
   readonly #questions: (Fetch | Pick)[] = [];
   #nextSubId = 1;
@@ -79,9 +85,7 @@ export class Subscriptions {
     replica.setStatus('local');
     if (!this.#isLive) return;
     this.#send([{ type: 'UNSUBSCRIBE', subId }]);
-    const refused = [...this.#subscriptions.values()].find(
-      (it) => it.replica.error?.code === 'TOO_MANY',
-    );
+    const refused = [...this.#subscriptions.values()].find((it) => it.isSurplus);
     if (refused === undefined) return;
     refused.replica.setStatus('local');
     this.#send([subscribe(refused)]);
@@ -191,25 +195,19 @@ export class Subscriptions {
   /** A slice that is not caught up may lack what keeps an old cell: it is pruned once it is. */
   #onFrontier({ partition, ref, seq, frontierMs }: Frontier): void {
     const position = this.#position(ref, seq);
+    this.#frontiers.set(`${position.storeId} ${partition}`, frontierMs);
     for (const { replica, repairs } of this.#subscriptions.values()) {
       repairs.get(partition)?.overtake();
-      const isCaughtUp = replica.slices[partition]?.isCaughtUp;
-      this.#prune(isCaughtUp ? replica : null, partition, position, frontierMs);
+      if (replica.slices[partition]?.isCaughtUp) this.#prune(replica, partition, position);
     }
     this.#moveTo(partition, position);
   }
 
-  /** Prunes at the frontier that came with what was read, or at a later one of its store that overtook it; without a replica it is noted. */
-  #prune(
-    replica: Replica | null,
-    partition: number,
-    store?: Position | null,
-    frontierMs = 0,
-  ): void {
-    const name = `${store?.storeId} ${partition}`;
-    const ms = Math.max(frontierMs, this.#frontiers.get(name) ?? 0);
-    this.#frontiers.set(name, ms);
-    if (ms > 0) replica?.prune(partition, ms);
+  /** Prunes at the frontier that came with what was read, or at a later one of its store that overtook it. */
+  #prune(replica: Replica, partition: number, store: Position | null, frontierMs = 0): void {
+    const ms = Math.max(frontierMs, this.#frontiers.get(`${store?.storeId} ${partition}`) ?? 0);
+    (replica.slices[partition] as Slice).prunedMs = ms;
+    if (ms > 0) replica.prune(partition, ms);
   }
 
   #moveTo(partition: number, position: Position): void {
@@ -218,7 +216,8 @@ export class Subscriptions {
       if (!slice?.isCaughtUp) continue;
       if (slice.position === null || isBefore(slice.position, position)) slice.position = position;
       // A change that came late may bring back what its store had forgotten by then.
-      else if (isBefore(position, slice.position)) this.#prune(replica, partition, position);
+      else if (isBefore(position, slice.position))
+        this.#prune(replica, partition, position, slice.prunedMs);
     }
   }
 
@@ -246,7 +245,6 @@ export class Subscriptions {
       repairs.set(partition, new Repair(replica, subId, partition, this.#plan, this.#receding));
     }
     const position = this.#position(message.ref, message.seq);
-    this.#prune(null, partition, position, message.frontierMs);
     this.#onAnswer(message, (repair) => repair.onDigest(message, position, repairs.size));
   }
 
@@ -259,10 +257,16 @@ export class Subscriptions {
     if (subscription === undefined || repair === undefined) return;
     const question = answer(repair);
     if (question !== null) this.#ask(question);
-    if (!repair.done) return;
     const { replica, repairs } = subscription;
+    if (!repair.done) {
+      replica.setStatus('local', replica.error);
+      return;
+    }
     repairs.delete(partition);
-    this.#prune(replica, partition, replica.slices[partition]?.position);
+    const slice = replica.slices[partition] as Slice;
+    this.#prune(replica, partition, slice.position, repair.frontierMs);
+    // What came of a selection meanwhile may have left it before the position, and the news of that be still to come.
+    if (replica.part && repair.hasLive()) slice.position = null;
     settle(subscription);
   }
 
@@ -274,8 +278,10 @@ export class Subscriptions {
   }
 
   #onError(message: ErrorMessage): void {
-    const replica = this.#subscriptions.get(message.about ?? -1)?.replica;
-    if (replica === undefined) return;
+    const subscription = this.#subscriptions.get(message.about ?? -1);
+    if (subscription === undefined) return;
+    const { replica } = subscription;
+    subscription.isSurplus = message.code === 'TOO_MANY';
     const isNews = replica.error?.code !== message.code;
     replica.setStatus('local', new TopGunError(message.code, message.text));
     if (isNews) warn(`${replica.name} is not served: ${message.code}: ${message.text}`);
@@ -316,6 +322,8 @@ function settle(subscription: Subscription): void {
   subscription.replica.setStatus('synced');
 }
 
-function subscribe({ subId, replica }: Subscription): Subscribe {
+function subscribe(subscription: Subscription): Subscribe {
+  const { subId, replica } = subscription;
+  subscription.isSurplus = false;
   return { type: 'SUBSCRIBE', subId, maps: [replica.name], positions: positionsOf(replica) };
 }

@@ -274,6 +274,11 @@ final class Subscriptions {
             subscription.repairs.remove(partition);
             Slice slice = subscription.replica.slice(partition);
             slice.position().ifPresent(own -> prune(slice, new Place(own.storeId(), partition), OptionalLong.empty()));
+            // What came of a selection meanwhile may have left it before the position, and the news of that be still to
+            // come.
+            if (subscription.replica.isSelection() && repair.hadLive()) {
+                slice.goBackTo(Optional.empty());
+            }
             subscription.settle();
         } else {
             subscription.replica.interrupt();

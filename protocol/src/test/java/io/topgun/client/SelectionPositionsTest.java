@@ -69,6 +69,17 @@ class SelectionPositionsTest {
     }
 
     @Test
+    void shouldHaveNoneBehindARepairThatMayHaveOvertakenIt() {
+        subscriptions.on(
+                new Message.Digest(subId, NAME, PARTITION, 0, 11, 0, Long.BYTES, List.of(1L), OptionalLong.empty()));
+        tell(9, RUNNING);
+        subscriptions.on(new Message.Buckets(subId, NAME, PARTITION, 0, List.of(0), List.of()));
+        assertEquals(Optional.empty(), seq());
+        tell(10, FieldsCell.delete(Stamp.of(2, 0, "w")));
+        assertEquals(Optional.of(10L), seq());
+    }
+
+    @Test
     void shouldGoBackToAChangeThatBringsAnEntryBehindALaterChunk() {
         endChunks(11);
         tell(9, RUNNING);

@@ -71,6 +71,8 @@ public final class Repair {
     private boolean moving;
     /** Something changed at the server since its first digest. */
     private boolean overtaken;
+
+    private boolean hadLive;
     /** The server let changes go since its last digest of the whole, so answers may be from before them. */
     private boolean missed;
     /** The second time, by whole digests and buckets. */
@@ -93,6 +95,11 @@ public final class Repair {
     /** Gives up, because the connection is gone or nobody needs it any more. */
     public void cancel() {
         slice.endRepair();
+    }
+
+    /** Whether changes came between its first digest and its end. */
+    public boolean hadLive() {
+        return hadLive;
     }
 
     /** The server has pruned meanwhile. */
@@ -326,6 +333,7 @@ public final class Repair {
 
     private Optional<Message> finish() {
         phase = Phase.DONE;
+        hadLive = slice.hasLive();
         slice.endRepair();
         position.ifPresent(slice::reach);
         return Optional.empty();
