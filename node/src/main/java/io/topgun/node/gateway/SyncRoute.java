@@ -90,14 +90,15 @@ public final class SyncRoute {
     /**
      * Those that clients are told, after those that they were told before. A node that never had another one tells none; one that is left
      * alone tells its own: else its clients would go on only at the address they began with, which may be that of a node that left. Members
-     * that do not answer are told, too: it may be this node that is cut off, and about to end.
+     * that do not answer are told, too: it may be this node that is cut off, and about to end. So are all where all stop, to be started again.
      */
     static List<String> addresses(ClusterView view, List<String> before) {
         if (view.nodes().size() < 2 && before.isEmpty()) {
             return List.of();
         }
+        boolean doAllStop = view.nodes().stream().allMatch(NodeInfo::isLeaving);
         return view.nodes().stream()
-                .filter(node -> !node.isLeaving() && !node.url().isEmpty())
+                .filter(node -> (doAllStop || !node.isLeaving()) && !node.url().isEmpty())
                 .map(NodeInfo::url)
                 .toList();
     }

@@ -34,6 +34,20 @@ class SyncRouteTest {
     }
 
     @Test
+    void shouldTellThoseWhoLeaveOnlyWhenAllDo() {
+        List<String> both = List.of("http://a", "http://b");
+        NodeId own = new NodeId("a", 1);
+        ClusterView one = new ClusterView(own, List.of(leaving("a"), node("b", true)));
+        assertEquals(List.of("http://b"), SyncRoute.addresses(one, both));
+        ClusterView all = new ClusterView(own, List.of(leaving("a"), leaving("b")));
+        assertEquals(both, SyncRoute.addresses(all, List.of("http://b")));
+    }
+
+    private static NodeInfo leaving(String name) {
+        return new NodeInfo(new NodeId(name, 1), 1, 1, "http://" + name, true, true, Replicas.NONE);
+    }
+
+    @Test
     void shouldTellItsOwnAddressWhenTheOtherNodesHaveLeft() {
         List<String> both = SyncRoute.addresses(view("b", "a"), List.of());
         assertEquals(List.of("http://b", "http://a"), both);
