@@ -289,7 +289,7 @@ export class TopGunClient implements Client {
     this.#limits = { ...DEFAULT_LIMITS, ...welcome.limits };
     this.#connection.reached(welcome.nodeId);
     this.#correctClock(welcome.serverMs, roundTripMs);
-    this.#subscriptions.goLive();
+    this.#subscriptions.goLive(this.#limits);
     this.#sender.goLive(welcome);
     this.#adopt();
     if (this.#ack !== undefined && this.#ack > welcome.highestLevel) {

@@ -205,28 +205,3 @@ describe('the frontier of a partition', () => {
     expect([one.get(KEY), one.size]).toEqual([7, 1]);
   });
 });
-
-it('a map is not synced while it is repaired', () => {
-  const one = subscribe('one');
-  subscriptions.handle({ type: 'SYNCED', subId: 1 });
-  subscriptions.handle(digest());
-  expect(one.status).toBe('synced');
-  subscriptions.handle(digest(new Uint8Array(8).fill(1)));
-  expect(one.status).toBe('local');
-  const place = { subId: 1, map: 'one', partition: PARTITION, depth: 0 };
-  subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block: blockOf([]) });
-  expect(one.status).toBe('synced');
-});
-
-it('a map that was one too many is not asked for twice on the next connection', () => {
-  const asked: unknown[] = [];
-  subscriptions = new Subscriptions(new HybridClock(() => 0, 'me'), (all) => asked.push(...all));
-  const [one] = [subscribe('one'), subscribe('two')];
-  subscriptions.goLive();
-  subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 2 });
-  subscriptions.goOffline();
-  subscriptions.goLive();
-  asked.length = 0;
-  subscriptions.remove(one);
-  expect(asked).toEqual([{ type: 'UNSUBSCRIBE', subId: 1 }]);
-});

@@ -1,6 +1,7 @@
 import type { Block } from './block-codec.ts';
 import type { HybridClock } from './clock.ts';
 import { TopGunError } from './error.ts';
+import { DEFAULT_LIMITS, type Limits } from './limits.ts';
 import type {
   Delta,
   Digest,
@@ -33,7 +34,8 @@ interface Subscription {
   isSurplus?: boolean;
 }
 
-const SUBSCRIBES_PER_FRAME = 100;
+/** With a position for each partition. */
+const SUBSCRIBE_BYTES_MAX = 10_240;
 
 /** Keeps the replicas live: asks for what they miss and merges what comes. */
 export class Subscriptions {
@@ -91,13 +93,14 @@ export class Subscriptions {
     this.#send([subscribe(refused)]);
   }
 
-  goLive(): void {
+  goLive({ frameBytesMax }: Limits = DEFAULT_LIMITS): void {
     this.#isLive = true;
     this.#receding.resume();
     this.#stores.clear();
     this.#frontiers.clear();
     const messages = Array.from(this.#subscriptions.values(), subscribe);
-    while (messages.length > 0) this.#send(messages.splice(0, SUBSCRIBES_PER_FRAME));
+    const perFrame = Math.max(1, frameBytesMax / SUBSCRIBE_BYTES_MAX);
+    while (messages.length > 0) this.#send(messages.splice(0, perFrame));
   }
 
   goOffline(): void {

@@ -38,7 +38,9 @@ final class ClientCore implements Connection.Owner {
     private static final System.Logger LOG = System.getLogger(ClientCore.class.getName());
 
     private static final String AGENT = "topgun-client-java/0.1";
-    private static final int SUBSCRIBES_PER_FRAME = 100;
+    /** With a position for each partition. */
+    private static final int SUBSCRIBE_BYTES_MAX = 10_240;
+
     private static final long TICK_MS = 250;
     private static final long LOOK_AFTER_MS = 5;
     private static final long LOCK_LEASE_MS = 15_000;
@@ -307,8 +309,9 @@ final class ClientCore implements Connection.Owner {
             sender.postdate(behindMs);
         }
         List<Message> subscribes = subscriptions.goLive();
-        for (int from = 0; from < subscribes.size(); from += SUBSCRIBES_PER_FRAME) {
-            link.send(subscribes.subList(from, Math.min(subscribes.size(), from + SUBSCRIBES_PER_FRAME)));
+        int perFrame = Math.max(1, welcome.limits().frameBytesMax() / SUBSCRIBE_BYTES_MAX);
+        for (int from = 0; from < subscribes.size(); from += perFrame) {
+            link.send(subscribes.subList(from, Math.min(subscribes.size(), from + perFrame)));
         }
         sender.goLive(welcome);
     }

@@ -223,7 +223,7 @@ public record NodeSettings(
 
     private static Limits limits(Config limits) {
         return new Limits(
-                bytes(limits, "frame-bytes-max"),
+                frameBytes(limits),
                 positive(limits, "ops-per-frame-max"),
                 positive(limits, "map-name-bytes-max"),
                 positive(limits, "key-bytes-max"),
@@ -235,6 +235,15 @@ public record NodeSettings(
                 positive(limits, "subscriptions-max"),
                 positive(limits, "maps-per-subscribe-max"),
                 ms(limits, "clock-ahead-max"));
+    }
+
+    /** A frame has to hold a client's positions. An entry may grow to four, and Java clients take no message of over 16 MiB. */
+    private static int frameBytes(Config limits) {
+        int bytes = bytes(limits, "frame-bytes-max");
+        if (bytes < 16 << 10 || bytes > 3 << 20) {
+            throw new SettingsException("Invalid setting: frame-bytes-max is " + bytes + " bytes, not 16 KiB to 3 MiB");
+        }
+        return bytes;
     }
 
     private static int depth(Config limits) {
