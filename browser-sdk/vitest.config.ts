@@ -23,6 +23,7 @@ const config: ViteUserConfig = defineConfig({
           name: 'node',
           tags,
           include: ['test/node/**/*.test.ts'],
+          globalSetup: ['test/support/shared-node.ts'],
           testTimeout: 60_000,
           hookTimeout: 330_000,
           // Behind the others, of which some say how soon something must be.

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, inject, it } from 'vitest';
 import { WebSocket } from 'ws';
 import type { WebSocketClass } from '../../src/api.ts';
 import type { Entry } from '../../src/block-codec.ts';
@@ -10,7 +10,6 @@ import { orCell } from '../../src/or-cell.ts';
 import { partitionOf } from '../../src/partition.ts';
 import type { Stamp } from '../../src/stamp.ts';
 import { valueCell } from '../../src/value-cell.ts';
-import { NodeProcess } from '../support/node-process.ts';
 import { digestsOf } from '../support/plain-digests.ts';
 import { until } from '../support/until.ts';
 import { WireClient } from '../support/wire-client.ts';
@@ -20,19 +19,17 @@ import { WireClient } from '../support/wire-client.ts';
 const DAY_MS = 86_400_000;
 const PERSISTED = 2;
 
-let node: NodeProcess;
+const url = inject('nodeUrl');
 let wire: WireClient;
 let mapNumber = 0;
 const clients: TopGunClient[] = [];
 
 beforeAll(async () => {
-  node = await NodeProcess.start();
-  wire = await WireClient.open(node.url);
+  wire = await WireClient.open(url);
 });
 
-afterAll(async () => {
+afterAll(() => {
   wire?.close();
-  await node?.remove();
 });
 
 afterEach(async () => {
@@ -40,7 +37,7 @@ afterEach(async () => {
 });
 
 function connect(options: Partial<ClientOptions> = {}): TopGunClient {
-  const client = new TopGunClient({ url: node.url, WebSocket, storage: 'memory', ...options });
+  const client = new TopGunClient({ url, WebSocket, storage: 'memory', ...options });
   clients.push(client);
   return client;
 }

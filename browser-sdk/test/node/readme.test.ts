@@ -4,23 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { NodeProcess } from '../support/node-process.ts';
+import { expect, inject, it } from 'vitest';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 /** Below the package, so that its own name and its dependencies are found from there. */
 const DIRECTORY = fileURLToPath(new URL('../../target/', import.meta.url));
 const ADDRESS = 'http://127.0.0.1:8080';
 
-let node: NodeProcess;
-
-beforeAll(async () => {
-  node = await NodeProcess.start();
-});
-
-afterAll(async () => {
-  await node?.remove();
-});
+const url = inject('nodeUrl');
 
 it('the first program of the README runs as it is printed there', async () => {
   const programs = [...readFileSync(`${ROOT}README.md`, 'utf8').matchAll(/```js\n([\s\S]*?)```/g)];
@@ -28,7 +19,7 @@ it('the first program of the README runs as it is printed there', async () => {
   const program = programs[0]?.[1] ?? '';
   expect(program).toContain(ADDRESS);
   mkdirSync(DIRECTORY, { recursive: true });
-  writeFileSync(`${DIRECTORY}first.mjs`, program.replace(ADDRESS, node.url));
+  writeFileSync(`${DIRECTORY}first.mjs`, program.replace(ADDRESS, url));
 
   const { stdout } = await promisify(execFile)(process.execPath, [`${DIRECTORY}first.mjs`], {
     timeout: 30_000,

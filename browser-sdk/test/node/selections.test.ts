@@ -1,7 +1,6 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, inject, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { type ClientOptions, type LiveMap, MemoryStore, TopGunClient } from '../../src/index.ts';
-import { NodeProcess } from '../support/node-process.ts';
 import { until } from '../support/until.ts';
 
 interface Card {
@@ -11,24 +10,16 @@ interface Card {
 
 const LISTS = ['todo', 'doing', 'done'];
 
-let node: NodeProcess;
+const url = inject('nodeUrl');
 const clients: TopGunClient[] = [];
 let mapNumber = 0;
-
-beforeAll(async () => {
-  node = await NodeProcess.start();
-});
-
-afterAll(async () => {
-  await node?.remove();
-});
 
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
 });
 
 function connect(options: Partial<ClientOptions> = {}): TopGunClient {
-  const client = new TopGunClient({ url: node.url, WebSocket, storage: 'memory', ...options });
+  const client = new TopGunClient({ url, WebSocket, storage: 'memory', ...options });
   clients.push(client);
   return client;
 }

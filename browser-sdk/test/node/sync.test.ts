@@ -1,29 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, inject, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import { type ClientOptions, MemoryStore, TopGunClient } from '../../src/index.ts';
 import { decodeFrame } from '../../src/message-codec.ts';
 import { NodeProcess } from '../support/node-process.ts';
 import { until } from '../support/until.ts';
 
-let node: NodeProcess;
+const url = inject('nodeUrl');
 const clients: TopGunClient[] = [];
 let mapNumber = 0;
-
-beforeAll(async () => {
-  node = await NodeProcess.start();
-});
-
-afterAll(async () => {
-  await node?.remove();
-});
 
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
 });
 
 function connect(options: Partial<ClientOptions> = {}): TopGunClient {
-  const client = new TopGunClient({ url: node.url, WebSocket, storage: 'memory', ...options });
+  const client = new TopGunClient({ url, WebSocket, storage: 'memory', ...options });
   clients.push(client);
   return client;
 }
@@ -288,8 +280,10 @@ describe('the node', () => {
 
 describe('a node that is killed', { tags: 'slow' }, () => {
   it('has every acknowledged write, and takes the others once, after its restart', async () => {
+    const node = await NodeProcess.start();
+    onTestFinished(() => node.remove());
     const name = freshMap();
-    const client = connect();
+    const client = connect({ url: node.url });
     const map = client.getMap<number>(name);
     const tags = client.getORMap<number>(`${name}-tags`);
     await Promise.all(Array.from({ length: 200 }, (_, i) => map.set(`k${i}`, i).server));
@@ -301,7 +295,7 @@ describe('a node that is killed', { tags: 'slow' }, () => {
     expect(map.size).toBe(600);
     await node.start();
     await until('the outbox is empty', () => client.outbox.size === 0, 90_000);
-    const other = connect();
+    const other = connect({ url: node.url });
     const [seen, seenTags] = [other.getMap<number>(name), other.getORMap<number>(`${name}-tags`)];
     await Promise.all([seen.synced, seenTags.synced]);
     expect(seen.size).toBe(600);

@@ -50,10 +50,13 @@ final class Histories {
 
     private static Arbitrary<Op> ops() {
         Arbitrary<Integer> keys = Arbitraries.integers().between(0, 8);
+        Map<Object, Arbitrary<Op>> made = new HashMap<>(); // to make one takes longer than to draw from it
         return Combinators.combine(Arbitraries.of(MAPS), keys)
                 .as(List::of)
-                .flatMap(address -> deltas((int) address.get(1))
-                        .map(delta -> new Op(0, (String) address.get(0), "k" + address.get(1), delta)));
+                .flatMap(address -> made.computeIfAbsent(
+                        address,
+                        none -> deltas((int) address.get(1))
+                                .map(delta -> new Op(0, (String) address.get(0), "k" + address.get(1), delta))));
     }
 
     /** The key says the kind, so that nothing but a test of it meets a mismatch. */
