@@ -237,11 +237,12 @@ public record NodeSettings(
                 ms(limits, "clock-ahead-max"));
     }
 
-    /** A frame has to hold a client's positions. An entry may grow to four, and Java clients take no message of over 16 MiB. */
+    /** A frame has to hold a client's questions in a repair. An entry may grow to four, and Java clients take no message of over 16 MiB. */
     private static int frameBytes(Config limits) {
         int bytes = bytes(limits, "frame-bytes-max");
-        if (bytes < 16 << 10 || bytes > 3 << 20) {
-            throw new SettingsException("Invalid setting: frame-bytes-max is " + bytes + " bytes, not 16 KiB to 3 MiB");
+        if (bytes < 256 << 10 || bytes > 3 << 20) {
+            throw new SettingsException(
+                    "Invalid setting: frame-bytes-max is " + bytes + " bytes, not 256 KiB to 3 MiB");
         }
         return bytes;
     }

@@ -79,7 +79,7 @@ class NodeSettingsTest {
                 "topgun.http.allowed-origins = [\"http://localhost:*\"]",
                 "topgun.http.allowed-origins = [\"localhost:5173\"]",
                 "topgun.limits.frame-bytes-max = 0",
-                "topgun.limits.frame-bytes-max = 4 KiB",
+                "topgun.limits.frame-bytes-max = 64 KiB",
                 "topgun.limits.frame-bytes-max = 4 MiB",
                 "topgun.limits.value-bytes-max = 2 GiB",
                 "topgun.limits.depth-max = 0",
