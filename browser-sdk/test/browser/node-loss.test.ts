@@ -91,7 +91,9 @@ describe('a node killed under a page’s writes', { tags: 'slow' }, () => {
 });
 
 describe('a page whose node is gone', () => {
-  it('opens again, goes on, and agrees with the others when the node is back', async () => {
+  it('opens again, goes on, and agrees with the others when the node is back', {
+    tags: 'slow',
+  }, async () => {
     const a = await newPerson();
     await a.addTodo('before');
     await a.synced();

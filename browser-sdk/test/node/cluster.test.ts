@@ -110,7 +110,7 @@ describe('the page of a node', () => {
   });
 });
 
-describe('a client whose node is killed', () => {
+describe('a client whose node is killed', { tags: 'slow' }, () => {
   const ENTRIES = 3_000;
 
   it('goes on at another one, and nothing is lost, miscounted, read backwards or read again', async () => {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +161,7 @@ class GatewayIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeAllPartitionsOnAnyNodeAlsoWhenAnotherIsKilled() throws Exception {
         try (NodeProcess first = start("1", "");
                 NodeProcess second = join("2", first);

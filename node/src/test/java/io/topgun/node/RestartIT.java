@@ -120,6 +120,7 @@ class RestartIT {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseWritesWhileTheDiskIsFullAndHaveWhatItAcknowledgedAfterwards() throws Exception {
         Path disk = Files.createDirectory(dir.resolve("disk"));
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", disk.toString()) == 0, "may not mount");
