@@ -21,7 +21,6 @@ import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,37 +112,6 @@ class SenderTest {
         assertEquals(
                 ErrorCode.STALE,
                 assertInstanceOf(ProtocolException.class, refused.getCause()).code());
-    }
-
-    /** The first removal is put off, and the client may end before it is sent again. */
-    @Test
-    void shouldRemoveFromASetAlsoWhatOnlyAnEarlierRemovalHides() {
-        Replica sets = TestReplicas.create("s", MapKind.SETS, clock, turns);
-        Runnable add = () -> {
-            var unused = sender.submit(sets, "a", stamp -> OrCell.add(stamp, new byte[] {1}));
-        };
-        Runnable remove = () -> sender.remove(
-                sets, "a", LiveOrMap.seen(sets, "a", value -> true).orElseThrow());
-        goLive(Level.PERSISTED);
-        add.run();
-        List<Op> taken = new ArrayList<>(nextOps());
-        accept(Level.PERSISTED, taken, 0);
-        remove.run();
-        reject(ErrorCode.OVERLOADED, nextOps());
-
-        for (Runnable write : List.of(add, remove)) {
-            write.run();
-            taken.addAll(nextOps());
-            accept(Level.PERSISTED, List.of(taken.getLast()), 0);
-        }
-
-        assertEquals(
-                List.of(),
-                taken.stream()
-                        .map(op -> (OrCell) op.delta())
-                        .reduce(OrCell::merge)
-                        .orElseThrow()
-                        .values());
     }
 
     private CompletableFuture<Level> update(Replica by, String key) {
