@@ -139,7 +139,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Where other nodes join it, once it is ready. */
-    String joinAddress() {
+    public String joinAddress() {
         port();
         Matcher join = JOIN.matcher(output());
         await().until(() -> join.reset(output()).find());
@@ -147,7 +147,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Waits until it is ready. */
-    int port() {
+    public int port() {
         return port.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
@@ -222,7 +222,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Kills it, as {@code kill -9}. */
-    void kill() {
+    public void kill() {
         process.destroyForcibly();
         process.onExit().join();
     }

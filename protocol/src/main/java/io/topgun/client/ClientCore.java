@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;

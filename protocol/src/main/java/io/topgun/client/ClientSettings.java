@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import com.fasterxml.jackson.databind.util.LookupCache;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Level;
 import java.util.Date;
 import java.util.List;

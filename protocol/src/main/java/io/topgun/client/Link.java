@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
 import java.lang.System.Logger.Level;

@@ -1,26 +1,27 @@
 package io.topgun.node.commands;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.topgun.client.ClientSettings;
 import io.topgun.client.Live;
 import io.topgun.client.TopGunClient;
 import io.topgun.protocol.ProtocolException;
+import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -37,17 +38,15 @@ public final class ExportCommand {
             nothing expires any more.
             """;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
-            .build();
+    private static final ObjectMapper MAPPER = new ObjectMapper();
     /** Kept, as its level would be forgotten with it. */
     private static final Logger CLIENT = Logger.getLogger("io.topgun.client");
 
     private final String map;
     private final ClientSettings node;
-    private final JsonGenerator out;
+    private final OutputStream out;
 
-    private ExportCommand(String map, ClientSettings node, JsonGenerator out) {
+    private ExportCommand(String map, ClientSettings node, OutputStream out) {
         this.map = map;
         this.node = node;
         this.out = out;
@@ -63,8 +62,7 @@ public final class ExportCommand {
         CLIENT.setLevel(Level.WARNING); // nobody asked whom it is connected to
         String url = hasUrl ? args.get(2) : NodeRequest.URL;
         // Not System.out, which would say nothing of a disk that is full.
-        try (JsonGenerator out = MAPPER.createGenerator(new FileOutputStream(FileDescriptor.out), JsonEncoding.UTF8)) {
-            out.setRootValueSeparator(null);
+        try (OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out))) {
             String token = System.getenv("TOPGUN_TOKEN");
             ClientSettings node = ClientSettings.of(url);
             new ExportCommand(args.getFirst(), token == null ? node : node.withToken(token), out).run();
@@ -82,40 +80,49 @@ public final class ExportCommand {
         return 1;
     }
 
+    /** A client has one kind of map under a name. All connect at once, to hear of the other nodes while the first is there. */
     private void run() throws IOException, ExecutionException, InterruptedException, TimeoutException {
-        print("value", client -> client.getMap(map, JsonNode.class));
-        print("values", client -> client.getORMap(map, JsonNode.class));
-        print("count", client -> client.getCounters(map));
+        try (TopGunClient values = TopGunClient.connect(node);
+                TopGunClient sets = TopGunClient.connect(node);
+                TopGunClient counters = TopGunClient.connect(node)) {
+            print("value", values, values.getMap(map, JsonNode.class));
+            print("values", sets, sets.getORMap(map, JsonNode.class));
+            print("count", counters, counters.getCounters(map));
+        }
     }
 
-    /** By a client of its own, which has one kind of map under a name. */
-    private <V> void print(String as, Function<TopGunClient, Live<V>> open)
+    private <V> void print(String as, TopGunClient client, Live<V> entries)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
-        try (TopGunClient client = TopGunClient.connect(node)) {
-            Live<V> entries = open.apply(client);
-            await(entries.synced(), client);
-            for (Map.Entry<String, V> entry :
-                    entries.entries().sorted(Map.Entry.comparingByKey()).toList()) {
-                out.writeStartObject();
-                out.writeStringField("key", entry.getKey());
-                out.writePOJOField(as, entry.getValue());
-                out.writeEndObject();
-                out.writeRaw('\n');
-            }
+        await(entries.synced(), client);
+        // Lines are sorted, not values: as trees those take ten times as much.
+        SortedMap<String, byte[]> lines = new TreeMap<>();
+        for (Iterator<Map.Entry<String, V>> all = entries.entries().iterator(); all.hasNext(); ) {
+            Map.Entry<String, V> entry = all.next();
+            ObjectNode line =
+                    MAPPER.createObjectNode().put("key", entry.getKey()).putPOJO(as, entry.getValue());
+            lines.put(entry.getKey(), MAPPER.writeValueAsBytes(line));
+        }
+        client.release(map);
+        for (byte[] line : lines.values()) {
+            out.write(line);
+            out.write('\n');
         }
     }
 
     /** For as long as it takes while a node is there. */
     private static void await(CompletableFuture<Void> synced, TopGunClient client)
             throws ExecutionException, InterruptedException, TimeoutException {
+        boolean hadNode = client.isConnected();
         while (true) {
             try {
                 synced.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 return;
             } catch (TimeoutException e) {
-                if (!client.isConnected()) {
+                boolean hasNode = client.isConnected();
+                if (!hasNode && !hadNode) { // else it may be on its way to another one
                     throw e;
                 }
+                hadNode = hasNode;
             }
         }
     }

@@ -1,9 +1,12 @@
 package io.topgun.node.imports;
 
+import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -64,16 +67,28 @@ public final class ImportCommand {
 
     private Ended execute(ImportOptions options) throws IOException, InterruptedException {
         Path stateFile = ResumeFiles.of(environment, home).of(options);
-        try (RowFile file = new RowFile(options.file());
-                Uplink uplink = new Uplink(options.url(), options.token(), newWriter())) {
-            Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size());
-            try {
-                Importer.Outcome outcome = new Importer(options, file, stateFile, uplink, progress).run();
-                return new Ended(outcome, progress.seconds());
-            } finally {
-                progress.clear();
+        ResumeState.load(stateFile).ifPresent(earlier -> out.println(goingOn(earlier, stateFile)));
+        try (Uplink uplink = new Uplink(options.url(), options.token(), newWriter())) {
+            Message.Welcome welcome = uplink.greet();
+            while (true) {
+                try (RowFile file = new RowFile(options.file());
+                        Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size())) {
+                    Importer.Start start = new Importer.Start(stateFile, welcome);
+                    switch (new Importer(options, file, uplink, progress, start).run()) {
+                        case Importer.Outcome outcome -> {
+                            return new Ended(outcome, progress.seconds());
+                        }
+                        case Importer.Elsewhere elsewhere -> welcome = elsewhere.welcome();
+                    }
+                }
+                out.println("Another node answers, or one that has lost its data: all rows are sent again.");
             }
         }
+    }
+
+    private static String goingOn(ResumeState earlier, Path stateFile) {
+        return "Going on with the import of %s; what was changed or removed since stays so. To begin anew, remove %s"
+                .formatted(Instant.ofEpochMilli(earlier.stampOf(0).ms()).truncatedTo(ChronoUnit.SECONDS), stateFile);
     }
 
     private record Ended(Importer.Outcome outcome, double seconds) {}

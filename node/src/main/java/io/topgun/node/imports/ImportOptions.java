@@ -1,5 +1,6 @@
 package io.topgun.node.imports;
 
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.MapNames;
 import java.net.URI;
@@ -21,7 +22,7 @@ record ImportOptions(
               FILE   a JSON array or JSON Lines; packed with gzip if its name ends in .gz
               EXPR   what makes a row's key: a field (id), a path (meta.code), a template ({country}/{name}),
                      or . for the row itself; without it FILE is what topgun export has written
-              URL    of the node, http://127.0.0.1:8080 by default
+              URL    of a node, http://127.0.0.1:8080 by default
 
             The token that the node asks for is that of the environment, TOPGUN_TOKEN.
             """;
@@ -81,10 +82,10 @@ record ImportOptions(
 
     /** Any address that a node or a client tells: of the page, or of its socket. */
     private static URI url(String text) {
-        URI url = URI.create(text.replaceFirst("^http", "ws").replaceFirst("/$", ""));
-        if (!List.of("ws", "wss").contains(String.valueOf(url.getScheme())) || url.getHost() == null) {
-            throw new IllegalArgumentException("Not an http:// or https:// address: " + text);
+        try {
+            return Addresses.sync(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("Not an http:// or https:// address: " + text, e);
         }
-        return url.getPath().isEmpty() ? url.resolve("/sync") : url;
     }
 }

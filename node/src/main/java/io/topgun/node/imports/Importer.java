@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * One run of an import, on one thread: rows into the window, frames out of it, acknowledgements back.
- * Only what is as durable as it can be leaves the window, so a connection that breaks costs sending again.
+ * Only what is as durable as it can be leaves the window, so a connection that breaks costs sending that again.
  */
 final class Importer {
     private static final int FRAME_OPS = 2_000;
@@ -61,21 +61,27 @@ final class Importer {
     /** What it said when it refused for now. */
     private String why = "";
 
-    /** How it ended: all rows are either imported or rejected. */
-    record Outcome(long rows, long resumedFrom, Rejected rejected, boolean keysUnchecked) {
+    /** How a run ended. */
+    sealed interface End {}
+
+    /** All rows are either imported or rejected. */
+    record Outcome(long rows, long resumedFrom, Rejected rejected, boolean keysUnchecked) implements End {
         long imported() {
             return rows - rejected.count();
         }
     }
 
-    Importer(ImportOptions options, RowFile file, Path stateFile, Uplink uplink, Progress progress)
-            throws IOException, InterruptedException {
+    /** Another node answers. Nothing tells that it is of the same cluster, so a new run is to send it all rows, with the same stamps. */
+    record Elsewhere(Message.Welcome welcome) implements End {}
+
+    /** A run at the node that has greeted last. */
+    Importer(ImportOptions options, RowFile file, Uplink uplink, Progress progress, Start start) throws IOException {
+        Message.Welcome welcome = start.welcome();
         this.options = options;
         this.file = file;
-        this.stateFile = stateFile;
+        this.stateFile = start.stateFile();
         this.uplink = uplink;
         this.progress = progress;
-        Message.Welcome welcome = uplink.greet();
         this.level = welcome.highestLevel();
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
@@ -86,15 +92,26 @@ final class Importer {
         state.save(stateFile);
     }
 
+    /** What a run begins with: the file of its {@link ResumeState}, which need not exist, and the greeting. */
+    record Start(Path stateFile, Message.Welcome welcome) {}
+
     /**
      * Imports everything.
      *
      * @throws ProtocolException if the node does not take what we send
      * @throws IOException if the file cannot be read, or no node answers for too long
      */
-    Outcome run() throws IOException, InterruptedException {
+    End run() throws IOException, InterruptedException {
         long resumedFrom = state.rows();
         while (!exhausted || !window.isEmpty()) {
+            Optional<Message.Welcome> again = uplink.isUp() ? Optional.empty() : uplink.tryAgain();
+            if (again.isPresent()) {
+                if (!again.get().nodeId().equals(state.nodeId())) {
+                    return new Elsewhere(again.get());
+                }
+                level = again.get().highestLevel();
+                window.unsendAll();
+            }
             fill();
             send();
             receive();
@@ -106,7 +123,7 @@ final class Importer {
     }
 
     private String note() {
-        return uplink.isUp() ? overload.isOver() ? "" : "the node is busy" + why : "reconnecting";
+        return uplink.isUp() ? overload.isOver() ? "" : "the node is busy" + why : "reconnecting: " + uplink.why();
     }
 
     private void fill() throws IOException {
@@ -153,27 +170,12 @@ final class Importer {
         };
     }
 
-    private void send() throws IOException, InterruptedException {
-        if (!uplink.isUp()) {
-            Optional<Message.Welcome> again = uplink.tryAgain();
-            if (again.isPresent()) {
-                goOnAt(again.get());
-            }
-        }
+    private void send() {
         int countMax = Math.min(FRAME_OPS, rows.limits().opsPerFrameMax());
         int bytesMax = Math.min(FRAME_BYTES, rows.limits().frameBytesMax());
         while (uplink.isUp() && overload.isOver() && window.hasUnsent()) {
             uplink.send(new Message.Ops(level, window.take(countMax, bytesMax), List.of()));
         }
-    }
-
-    private void goOnAt(Message.Welcome welcome) throws IOException {
-        if (!welcome.nodeId().equals(state.nodeId())) {
-            throw new IOException(
-                    "Another node answers than before, or one that lost its data; it may lack what was imported");
-        }
-        level = welcome.highestLevel();
-        window.unsendAll();
     }
 
     /** Takes all that has come; waits for more only if there is nothing else to do. */

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /** The progress shown to who waits: a bar that is drawn over on a terminal, else a line now and then. */
-final class Progress {
+final class Progress implements AutoCloseable {
     private static final int BAR_WIDTH = 24;
     private static final long BAR_EVERY_NANOS = 100_000_000;
     private static final long LINE_EVERY_NANOS = 2_000_000_000;
@@ -47,7 +47,8 @@ final class Progress {
     }
 
     /** Makes room for the last words. */
-    void clear() {
+    @Override
+    public void close() {
         if (terminal) {
             out.print(ERASE_LINE);
             out.flush();

@@ -1,15 +1,18 @@
 package io.topgun.node.imports;
 
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
 
-/** The way to the node, made again when it breaks, with a limit to how long it stays broken. */
+/** The way to a node, or to another that it has told of: made again when it breaks, with a limit to how long it stays broken. */
 final class Uplink implements AutoCloseable {
     private static final Duration GREETING = Duration.ofSeconds(10);
     /** For the first connection, when a wrong address is more likely than a node that restarts. */
@@ -20,11 +23,14 @@ final class Uplink implements AutoCloseable {
     private static final long LOST_AFTER_NANOS = Duration.ofSeconds(25).toNanos();
 
     private final URI url;
+    private final Addresses addresses;
     private final Optional<String> token;
     private final String writer;
     private final Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
     private Optional<Link> link = Optional.empty();
-    private boolean isGreeted;
+    /** Whether the node has done more than greet, as one does too that sends its clients on. */
+    private boolean hasAnswered;
+
     private long downSinceNanos = System.nanoTime();
     private long heardNanos;
     private OptionalLong pinged = OptionalLong.empty();
@@ -32,6 +38,7 @@ final class Uplink implements AutoCloseable {
 
     Uplink(URI url, Optional<String> token, String writer) {
         this.url = url;
+        this.addresses = new Addresses(List.of(url), new Random());
         this.token = token;
         this.writer = writer;
     }
@@ -44,6 +51,11 @@ final class Uplink implements AutoCloseable {
         return link.isPresent();
     }
 
+    /** Why the last connection was lost, or could not be made. */
+    String why() {
+        return why;
+    }
+
     /**
      * Connects for the first time.
      *
@@ -53,6 +65,7 @@ final class Uplink implements AutoCloseable {
         while (true) {
             Optional<Message.Welcome> welcome = connect(FIRST_ANSWER);
             if (welcome.isPresent()) {
+                downSinceNanos = System.nanoTime();
                 return welcome.get();
             }
             Thread.sleep(100);
@@ -71,14 +84,11 @@ final class Uplink implements AutoCloseable {
         if (System.nanoTime() - downSinceNanos > patience.toNanos()) {
             throw new IOException("No node answers at " + url + ": " + why);
         }
-        backoff.start();
         try {
-            link = Optional.of(new Link(url, hello()));
+            link = Optional.of(new Link(addresses.current(), hello()));
             heardNanos = System.nanoTime();
             Optional<Message> first = receive(GREETING);
             if (first.isPresent() && first.get() instanceof Message.Welcome welcome) {
-                backoff.reset();
-                isGreeted = true;
                 return Optional.of(welcome);
             }
             if (link.isPresent()) { // else it was closed, and said why
@@ -95,11 +105,15 @@ final class Uplink implements AutoCloseable {
     }
 
     private void lose(String reason) {
-        if (link.isPresent()) {
-            link.get().close();
-            link = Optional.empty();
-            downSinceNanos = isGreeted ? System.nanoTime() : downSinceNanos;
-            isGreeted = false;
+        link.ifPresent(Link::close);
+        link = Optional.empty();
+        if (hasAnswered) {
+            hasAnswered = false;
+            downSinceNanos = System.nanoTime();
+            addresses.settle();
+            backoff.reset();
+        }
+        if (!addresses.next()) {
             backoff.start();
         }
         why = reason;
@@ -135,10 +149,14 @@ final class Uplink implements AutoCloseable {
         };
     }
 
-    private static Message accepted(Message message) {
+    private Message accepted(Message message) {
         if (message instanceof Message.Error error && error.code() != ErrorCode.HELLO_TIMEOUT) {
             throw new ProtocolException(error.code(), error.text());
         }
+        if (message instanceof Message.Nodes nodes) {
+            addresses.tell(nodes.urls());
+        }
+        hasAnswered |= message instanceof Message.Ack || message instanceof Message.Pong;
         return message;
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Commands of TopGun, each a process, that work and keep their state in one directory; closing kills them. */
 final class Commands implements AutoCloseable {
@@ -49,6 +50,25 @@ final class Commands implements AutoCloseable {
         Path log = Files.createTempFile(directory, "process", ".log");
         started.add(new Run(builder.redirectOutput(log.toFile()).start(), log));
         return started.getLast();
+    }
+
+    /** Of the imports that are not over. */
+    List<Path> stateFiles() throws IOException {
+        Path states = directory.resolve("state/topgun/imports");
+        if (!Files.isDirectory(states)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(states)) {
+            return files.filter(file -> file.toString().endsWith(".properties")).toList();
+        }
+    }
+
+    /** How far the first of them has come. */
+    long rowsDone() throws IOException {
+        List<Path> files = stateFiles();
+        return files.isEmpty()
+                ? 0
+                : ResumeState.load(files.get(0)).map(ResumeState::rows).orElse(0L);
     }
 
     @Override

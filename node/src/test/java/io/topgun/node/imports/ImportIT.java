@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -124,7 +123,7 @@ class ImportIT {
         assertEquals(1, run.exitCode());
         assertTrue(run.output().contains("row 1: KIND_MISMATCH"), run.output());
         assertEquals(Set.of("x", "y"), read("kinds").keySet());
-        assertTrue(stateFiles().isEmpty(), "an import that is over leaves no state");
+        assertTrue(commands.stateFiles().isEmpty(), "an import that is over leaves no state");
     }
 
     @Test
@@ -139,16 +138,17 @@ class ImportIT {
     void shouldGoOnWithTheSameStampsWhenKilled() throws Exception {
         Path file = manyRows();
         Run first = startImport(file, "killed", "id");
-        await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !first.isAlive());
+        await().atMost(PATIENCE).until(() -> commands.rowsDone() > 0 || !first.isAlive());
         first.kill();
-        long done = rowsDone();
+        long done = commands.rowsDone();
         assertTrue(done > 0 && done < MANY, "killed too late: " + done + "\n" + first.output());
         restartNode();
         Run second = startImport(file, "killed", "id");
         assertEquals(0, second.exitCode(), second::output);
         assertTrue(second.output().contains("by an earlier run"), second.output());
+        assertTrue(second.output().contains("To begin anew, remove " + directory), second.output());
         assertImported("killed");
-        assertTrue(stateFiles().isEmpty(), "an import that is over leaves no state");
+        assertTrue(commands.stateFiles().isEmpty(), "an import that is over leaves no state");
     }
 
     @Test
@@ -157,7 +157,7 @@ class ImportIT {
         count("rejected", "5000");
         Path file = manyRows();
         Run first = startImport(file, "rejected", "id");
-        await().atMost(PATIENCE).until(() -> rowsDone() == 5_000 || !first.isAlive());
+        await().atMost(PATIENCE).until(() -> commands.rowsDone() == 5_000 || !first.isAlive());
         first.kill();
         Run second = startImport(file, "rejected", "id");
         assertEquals(1, second.exitCode(), second::output);
@@ -168,7 +168,7 @@ class ImportIT {
     @Tag("slow")
     void shouldFinishWhenTheNodeIsKilledMeanwhile() throws Exception {
         Run run = startImport(manyRows(), "restarted", "id");
-        await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !run.isAlive());
+        await().atMost(PATIENCE).until(() -> commands.rowsDone() > 0 || !run.isAlive());
         assertTrue(run.isAlive(), run.output());
         restartNode();
         assertEquals(0, run.exitCode(), run::output);
@@ -219,16 +219,15 @@ class ImportIT {
 
     @Test
     @Tag("slow")
-    void shouldNotGoOnWhereTheFirstRowsAreLost() throws Exception {
+    void shouldSendAllAgainWhereTheFirstRowsAreLost() throws Exception {
         Run run = startImport(manyRows(), "lost", "id");
-        await().atMost(PATIENCE).until(() -> rowsDone() > 0 || !run.isAlive());
+        await().atMost(PATIENCE).until(() -> commands.rowsDone() > 0 || !run.isAlive());
         assertTrue(run.isAlive(), run.output());
         node.kill();
         Files.move(directory.resolve("data"), directory.resolve("gone"));
         restartNode();
-        assertEquals(1, run.exitCode(), run::output);
-        assertEquals(
-                0, startImport(directory.resolve("many.json"), "lost", "id").exitCode());
+        assertEquals(0, run.exitCode(), run::output);
+        assertTrue(run.output().contains("all rows are sent again"), run.output());
         assertImported("lost");
     }
 
@@ -341,23 +340,6 @@ class ImportIT {
 
     private URI sync() {
         return URI.create("ws://127.0.0.1:" + port + "/sync");
-    }
-
-    private List<Path> stateFiles() throws IOException {
-        Path states = directory.resolve("state/topgun/imports");
-        if (!Files.isDirectory(states)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(states)) {
-            return files.filter(file -> file.toString().endsWith(".properties")).toList();
-        }
-    }
-
-    private long rowsDone() throws IOException {
-        List<Path> files = stateFiles();
-        return files.isEmpty()
-                ? 0
-                : ResumeState.load(files.get(0)).map(ResumeState::rows).orElse(0L);
     }
 
     /** What a new subscriber is told, each entry of which must come once. */

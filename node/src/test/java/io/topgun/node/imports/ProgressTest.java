@@ -31,7 +31,7 @@ class ProgressTest {
         progress.show(0, 0, "");
         nanos += 2_000_000_000;
         progress.show(0, 0, "reconnecting");
-        progress.clear();
+        progress.close();
         assertEquals("100 %  0 rows  0 rows/s  0.0 MB of 0.0 MB  reconnecting" + System.lineSeparator(), shown());
     }
 

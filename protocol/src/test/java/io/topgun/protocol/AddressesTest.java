@@ -1,4 +1,4 @@
-package io.topgun.client;
+package io.topgun.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

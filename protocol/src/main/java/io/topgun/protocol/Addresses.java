@@ -1,4 +1,4 @@
-package io.topgun.client;
+package io.topgun.protocol;
 
 import java.net.URI;
 import java.util.ArrayList;
@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** Where a client can connect to: first what the application configured, then what a server told. */
-final class Addresses {
+/** Where a client can connect to: first what the application configured, then what a server told (PROTOCOL.md, section 5). */
+public final class Addresses {
     /** Of what a server tells, as many are kept. */
     private static final int TOLD_MAX = 100;
 
@@ -26,7 +26,7 @@ final class Addresses {
     private boolean isProven;
 
     /** Addresses of {@code /sync}, at least one. */
-    Addresses(List<URI> own, Random random) {
+    public Addresses(List<URI> own, Random random) {
         this.own = List.copyOf(own);
         this.random = random;
         this.current = own.getFirst();
@@ -39,7 +39,7 @@ final class Addresses {
      *
      * @throws IllegalArgumentException if it is none
      */
-    static URI sync(String address) {
+    public static URI sync(String address) {
         URI uri = URI.create(address);
         String scheme = switch (String.valueOf(uri.getScheme())) {
             case "http", "ws" -> "ws";
@@ -57,24 +57,24 @@ final class Addresses {
         return uri.getScheme().equals("wss");
     }
 
-    URI current() {
+    public URI current() {
         return current;
     }
 
     /** All, the current one first. */
-    List<URI> known() {
+    public List<URI> known() {
         Set<URI> known = new LinkedHashSet<>();
         known.add(current);
         known.addAll(all());
         return List.copyOf(known);
     }
 
-    boolean hasUntried() {
+    public boolean hasUntried() {
         return all().stream().anyMatch(uri -> !uri.equals(current) && !tried.contains(uri));
     }
 
     /** Takes the place of all that was told before. */
-    void tell(List<String> urls) {
+    public void tell(List<String> urls) {
         List<URI> usable = new ArrayList<>();
         for (String url : urls.subList(0, Math.min(urls.size(), TOLD_MAX))) {
             syncOrNone(url).filter(uri -> !secure || isSecure(uri)).ifPresent(usable::add);
@@ -93,7 +93,7 @@ final class Addresses {
     }
 
     /** Goes on to one that was not tried; if there is none it gives false, and begins with the first again. */
-    boolean next() {
+    public boolean next() {
         isProven = false;
         tried.add(current);
         Optional<URI> untried =
@@ -106,13 +106,13 @@ final class Addresses {
     }
 
     /** The current one has proved good, so when it is lost each of the others may be tried at once. */
-    void settle() {
+    public void settle() {
         tried.clear();
         isProven = true;
     }
 
     /** The current one has asked for a new greeting; whether it gets that, once, as it has proved good: at another all maps would be compared. */
-    boolean stay() {
+    public boolean stay() {
         boolean stays = isProven;
         isProven = false;
         return stays;
