@@ -7,6 +7,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
 /** The command {@code backup}: has a node, or all of its cluster, back up its store; exit code 0, 1 if a node or a partition is missing, 2 if misused. */
 public final class BackupCommand {
@@ -41,7 +43,7 @@ public final class BackupCommand {
         return 1;
     }
 
-    /** Has all nodes of a cluster make theirs, by the addresses at which they serve clients; none where one has no such address. */
+    /** Has all nodes of a cluster make theirs, by the addresses at which they serve clients; none where one has no such address of its own. */
     private static int backUpAll(String url) throws IOException, InterruptedException {
         HttpResponse<String> status =
                 new NodeRequest("GET", NodeRequest.route(url, "/status?format=json"), STATUS_PATIENCE).send();
@@ -52,9 +54,10 @@ public final class BackupCommand {
         List<String> nodes = new ArrayList<>();
         for (JsonNode node : cluster.path("nodes")) {
             String told = node.path("url").asText();
-            if (told.isEmpty()) {
-                System.err.println("topgun backup: " + node.path("address").asText()
-                        + " tells no address for clients: ask each node with --url");
+            Optional<String> flaw = flaw(told, url, nodes);
+            if (flaw.isPresent()) {
+                System.err.println("topgun backup: " + node.path("address").asText() + " " + flaw.get()
+                        + ": ask each node with --url, or see to its topgun.http.public-url");
                 return 1;
             }
             nodes.add(told);
@@ -70,6 +73,23 @@ public final class BackupCommand {
             return 1;
         }
         return exitCode;
+    }
+
+    /** Why a node is not asked at the address that it tells; empty if it is. */
+    static Optional<String> flaw(String told, String asked, List<String> ofOthers) {
+        if (told.isEmpty()) {
+            return Optional.of("tells no address for clients");
+        }
+        if (ofOthers.contains(told)) {
+            return Optional.of("tells the same address as another node, " + told);
+        }
+        // A token that was meant for TLS is not sent without.
+        boolean losesTls = isTls(asked) && !isTls(told);
+        return losesTls ? Optional.of("tells an address without TLS, " + told) : Optional.empty();
+    }
+
+    private static boolean isTls(String url) {
+        return url.toLowerCase(Locale.ROOT).startsWith("https:");
     }
 
     private static int backUp(String node) throws InterruptedException {

@@ -54,12 +54,15 @@ public final class ClusterCommand {
         }
         out.println(options.nodes() + " nodes, with their data and logs in " + options.data() + ". Ctrl-C stops them.");
         try (HttpClient http = HttpClient.newHttpClient()) {
-            while (keepUp()) {
-                show(nodes.stream().map(node -> node.state(http)).toList());
+            while (true) {
+                boolean isAnyAlive = keepUp();
+                show(nodes.stream().map(node -> node.state(http)).toList()); // also why the last one has ended
+                if (!isAnyAlive) {
+                    return 1;
+                }
                 Thread.sleep(EVERY);
             }
         }
-        return 1;
     }
 
     /** Starts again those that ended for it; false if none runs. */

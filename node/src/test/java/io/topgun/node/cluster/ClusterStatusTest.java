@@ -41,6 +41,8 @@ class ClusterStatusTest {
         String few = "271 of 271 partitions have fewer than 2 live replicas: 0-270\n";
         assertTrue(status(2, first, node(2, false, ALL_LIVE)).inWords().endsWith(few));
         assertTrue(status(2, first, node(2, true, ALL_LIVE).leaving()).inWords().endsWith(few));
+        NodeInfo hanging = node(2, true, ALL_LIVE).fault(NodeInfo.HANGS);
+        assertTrue(status(2, first, hanging).inWords().endsWith(few));
     }
 
     @Test
