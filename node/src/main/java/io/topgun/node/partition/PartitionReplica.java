@@ -30,7 +30,6 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EffectBuilder;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
-import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +122,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     private final CellCodec codec = new CellCodec();
     private final PartitionState nothing;
     private final SnapshotCodec snapshots;
+    private final SnapshotPace pace;
     private final Presence presence;
     private final Replicator replicator;
     private final SelectedChanges selected;
@@ -130,7 +130,6 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     // What was given to the journal and not published: the journal may have kept it although it reports a failure.
     private List<Event> unpublished = List.of();
     private long publishedSeq = -1;
-    private long unsavedBytes;
     private boolean isRecovered;
 
     /** A replica of a partition, which restarts with back-off when its journal fails. */
@@ -155,6 +154,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         this.ports = ports;
         this.nothing = new PartitionState(codec, ports.sip());
         this.snapshots = new SnapshotCodec(codec, ports.sip());
+        this.pace = new SnapshotPace(settings.snapshotEveryEvents(partition), settings.snapshotEveryBytes(partition));
         this.presence = new Presence(partition, ports, settings.inboxOpsMax(), context.getSelf());
         this.selected = new SelectedChanges(ports.selections());
         this.replicator = new Replicator(partition, settings.replication(), ports, NodeClock::awakeMs, asker());
@@ -183,8 +183,9 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     @SuppressWarnings("ReferenceEquality")
     public EventHandler<PartitionState, Event> eventHandler() {
         return (state, event) -> {
-            // What is read again counts too: else who is killed again and again would have more to read each time.
-            unsavedBytes += isRecovered ? 0 : Bounds.unsavedBytes(event);
+            if (!isRecovered) {
+                pace.replayed(event);
+            }
             // The empty state outlives a restart after a journal failure, so it must never be the one that changes.
             PartitionState next = state == nothing ? nothing.ofSameOrigin() : state;
             return isRecovered ? selected.apply(next, event) : next.apply(event);
@@ -345,7 +346,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         return newSignalHandlerBuilder()
                 .onSignal(RecoveryCompleted.instance(), this::onRecovered)
                 .onSignal(SnapshotCompleted.class, (state, done) -> {
-                    unsavedBytes = 0;
+                    pace.reset();
                     state.saved(done.getSnapshotMetadata().sequenceNr());
                 })
                 .onSignal(PreRestart.instance(), this::leave)
@@ -372,25 +373,17 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         ports.inHand().clear(partition);
         replicator.left();
         long storeId = ports.directory().view().own().storeId();
-        presence.leave(StoredPartitions.left(state, storeId, isRecovered));
+        StoredPartitions.left(state, storeId, isRecovered).ifPresent(presence::tell);
+        presence.leave();
         refuse("the journal did not confirm the write");
         isRecovered = false;
-        unsavedBytes = 0;
+        pace.reset();
     }
 
-    /** Where few events carry much, so that what is to be read again after a kill stays bounded; and where some is forgotten, to free it. */
+    /** No retention beside it: the store keeps the newest snapshot only, and deletes the events in front of it. */
     @Override
     public boolean shouldSnapshot(PartitionState state, Event event, long sequenceNr) {
-        unsavedBytes += Bounds.unsavedBytes(event);
-        boolean isDue =
-                event instanceof Event.FrontierAdvanced || unsavedBytes >= settings.snapshotEveryBytes(partition);
-        unsavedBytes = isDue ? 0 : unsavedBytes;
-        return isDue;
-    }
-
-    @Override
-    public RetentionCriteria retentionCriteria() {
-        return RetentionCriteria.snapshotEvery(settings.snapshotEveryEvents(partition), 1);
+        return pace.isDueBehind(event, sequenceNr, unpublished);
     }
 
     @Override

@@ -32,7 +32,7 @@ final class PartitionState {
     private long seenSeq;
 
     private long handedOverIn;
-    /** Whether the last event is one that a snapshot holds, of which it does not tell what it noted. */
+    /** Whether the last event is one that a snapshot holds, which by an earlier version may be that of a hand-over. */
     private boolean isLastUnknown;
 
     private boolean isCopying;

@@ -70,9 +70,8 @@ final class Presence {
         live.inbox().close();
     }
 
-    /** It is gone, and has left this; after a journal failure it may enter anew. */
-    void leave(ReplicaState left) {
-        tell(left);
+    /** It is gone; after a journal failure it may enter anew. */
+    void leave() {
         ports.replicas().unregister(partition, live);
         live.inbox().close();
         live = newLive();

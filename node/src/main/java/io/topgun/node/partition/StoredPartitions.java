@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,14 +103,15 @@ public final class StoredPartitions {
     }
 
     /**
-     * What a replica leaves that ends with this state.
+     * What a replica leaves that ends with this state; empty if it has read nothing yet, and what was known of the disk stays so.
      *
      * @param isRecovered false while it still reads: there may be more than is in the state
      */
-    static ReplicaState left(PartitionState state, long storeId, boolean isRecovered) {
+    static Optional<ReplicaState> left(PartitionState state, long storeId, boolean isRecovered) {
         if (state.isBlank()) {
-            return ReplicaState.ABSENT;
+            return isRecovered ? Optional.of(ReplicaState.ABSENT) : Optional.empty();
         }
-        return isRecovered && state.handedOverIn() == storeId ? ReplicaState.HANDED_OVER : ReplicaState.STORED;
+        boolean isHandedOver = isRecovered && state.handedOverIn() == storeId;
+        return Optional.of(isHandedOver ? ReplicaState.HANDED_OVER : ReplicaState.STORED);
     }
 }

@@ -135,7 +135,7 @@ class HandOverTest {
         }
     }
 
-    /** Others rely on it from then on, and may be lost together with it. What was noted may be in a snapshot, which does not tell. */
+    /** Others rely on it from then on, and may be lost together with it. A snapshot may be due just then. */
     @ParameterizedTest
     @ValueSource(ints = {1, 40})
     void shouldNotBeTakenForHandedOverOnceItHasRunAgain(int snapshotEveryEvents) {
