@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The node's port as HTTP/1.1 and the rules of its connections, over a real socket. */
 @Timeout(60)
 class HttpServerIT {
+    private static final int KEY_BYTES_MAX = 4_000;
     private static final int CONNECTIONS_MAX = 100;
     private static final byte[] LARGE = new byte[32 << 20];
     /** More than the kernel holds of both directions. */
@@ -65,7 +66,8 @@ class HttpServerIT {
         node = NodeProcess.start(
                 dir.resolve("data"),
                 "topgun.session { idle-timeout = 2s, hello-timeout = 5s }\ntopgun.http { connections-max = "
-                        + CONNECTIONS_MAX + ", page-dir = \"" + page + "\" }",
+                        + CONNECTIONS_MAX + ", page-dir = \"" + page + "\" }\ntopgun.limits.key-bytes-max = "
+                        + KEY_BYTES_MAX,
                 "-Xmx192m");
     }
 
@@ -197,6 +199,16 @@ class HttpServerIT {
         assertRefused(414, get("/" + "x".repeat(1 << 16)));
         assertRefused(431, "GET / HTTP/1.1\r\nHost: x\r\nX: " + "x".repeat(1 << 16) + "\r\n\r\n");
         assertRefused(413, "POST /status HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000000\r\n\r\n");
+    }
+
+    @Test
+    void shouldGiveTheEntryOfTheLongestKey() throws Exception {
+        String target = "/entry?map=m&key=" + "%2F".repeat(KEY_BYTES_MAX);
+        try (Socket socket = connect()) {
+            send(socket, "POST " + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+            String head = head(socket.getInputStream());
+            assertTrue(head.startsWith("HTTP/1.1 200"), head);
+        }
     }
 
     private static void assertRefused(int status, String request) throws IOException {

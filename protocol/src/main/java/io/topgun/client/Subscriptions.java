@@ -274,8 +274,7 @@ final class Subscriptions {
             subscription.repairs.remove(partition);
             Slice slice = subscription.replica.slice(partition);
             slice.position().ifPresent(own -> prune(slice, new Place(own.storeId(), partition), OptionalLong.empty()));
-            // What came of a selection meanwhile may have left it before the position, and the news of that be still to
-            // come.
+            // What came meanwhile may have left the selection before the position, by news that is still to come.
             if (subscription.replica.isSelection() && repair.hadLive()) {
                 slice.goBackTo(Optional.empty());
             }

@@ -10,8 +10,10 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
@@ -25,6 +27,7 @@ import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.topgun.protocol.Limits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -61,6 +64,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Nothing here takes a body. */
     private static final int BODY_BYTES_MAX = 1 << 12;
 
+    /** Of the first line of a request, beside a map and a key. */
+    private static final int LINE_REST_CHARS = 256;
+    /** Whatever the limits are: so much is held for who has shown no token yet. */
+    private static final int LINE_CHARS_MAX = 64 << 10;
+
     /** Requests that may wait for the answers to those before. All of one piece are decoded at once, and take twenty times their bytes. */
     private static final int WAITING_MAX = 16;
 
@@ -94,11 +102,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 .addLast(
                         idleAfter(Duration.ZERO, IDLE_MAX),
                         deadline,
-                        new HttpServerCodec(),
+                        codec(shared.sync().settings().limits()),
                         new WholeRequests(BODY_BYTES_MAX),
                         connection.new Queueing(deadline),
                         new FlowControlHandler(),
                         connection);
+    }
+
+    /** The address of an entry has its map and key, each byte of which may take three. */
+    private static HttpServerCodec codec(Limits limits) {
+        long entryChars = 3L * limits.mapNameBytesMax() + 3L * limits.keyBytesMax();
+        int lineChars = Math.clamp(
+                LINE_REST_CHARS + entryChars, HttpObjectDecoder.DEFAULT_MAX_INITIAL_LINE_LENGTH, LINE_CHARS_MAX);
+        return new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(lineChars));
     }
 
     /** Lets go what comes behind too many requests that wait; the answer to the last of these says that the connection ends. */
