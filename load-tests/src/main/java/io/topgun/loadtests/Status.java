@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -52,16 +53,21 @@ public record Status(
 
     /** The least number of replicas that a partition has live on nodes that it reaches. */
     public int leastLive() {
-        return leastLive(List.of(this));
+        return leastLive(List.of(this), Set.of());
     }
 
-    /** The same by several: each knows best of itself, as what it hears of others may be old. Of one that is silent all are believed. */
-    public static int leastLive(List<Status> told) {
+    /**
+     * The same by several: each knows best of itself, as what it hears of others may be old. Of one that is silent all are believed.
+     *
+     * @param ended host and cluster port of nodes whose processes have ended, which have none whatever is said of them
+     */
+    public static int leastLive(List<Status> told, Set<String> ended) {
         Map<String, BitSet> live = new HashMap<>();
         for (Status status : told) {
             status.live.forEach((node, partitions) ->
                     live.computeIfAbsent(node, first -> new BitSet()).or(partitions));
         }
+        live.keySet().removeIf(node -> ended.contains(node.substring(node.indexOf('@') + 1)));
         told.forEach(status -> live.put(status.asked, status.live.getOrDefault(status.asked, new BitSet())));
         return IntStream.range(0, Partitions.COUNT)
                 .map(partition -> (int) live.values().stream()

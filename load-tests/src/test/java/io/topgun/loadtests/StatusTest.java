@@ -6,6 +6,7 @@ import io.topgun.crdt.Partitions;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StatusTest {
@@ -19,7 +20,14 @@ class StatusTest {
     void shouldBelieveANodeOfItselfAndOthersOfOneThatIsSilent() {
         Status stale = new Status(3, "a", 1, false, Map.of("a", from(0), "b", from(0), "c", from(0)), 0, 0);
         Status own = new Status(3, "b", 2, false, Map.of("a", from(0), "b", from(1)), 0, 0);
-        assertEquals(3, Status.leastLive(List.of(stale)));
-        assertEquals(2, Status.leastLive(List.of(own, stale)));
+        assertEquals(3, Status.leastLive(List.of(stale), Set.of()));
+        assertEquals(2, Status.leastLive(List.of(own, stale), Set.of()));
+    }
+
+    @Test
+    void shouldBelieveNobodyOfANodeThatHasEnded() {
+        String a = "pekko://topgun@127.0.0.1:7270";
+        Map<String, BitSet> live = Map.of(a, from(0), "pekko://topgun@127.0.0.2:7270", from(0));
+        assertEquals(1, Status.leastLive(List.of(new Status(2, a, 1, false, live, 0, 0)), Set.of("127.0.0.2:7270")));
     }
 }

@@ -24,6 +24,9 @@ import java.util.Map;
 /** A map of its own that takes many changes while a node is away: when is the node equal again, and what does it read for that? */
 final class Behind {
     private static final int CHANGES = 100_000;
+    /** Entries that it has before: so many that to be sent all anew is over the line. */
+    private static final int KEPT = CHANGES / 2;
+
     private static final int CHANGES_PER_FRAME = 500;
     private static final List<String> MAPS = List.of("bulk");
     private static final Duration EQUAL_WITHIN = Duration.ofMinutes(1);
@@ -37,11 +40,21 @@ final class Behind {
     private long written;
     private long writtenBytes;
 
-    /** Writes all changes and waits until they are acknowledged. */
-    void write(URI sync, Level level) throws IOException, InterruptedException {
+    /** Writes what the node has before it goes. */
+    void prepare(URI sync) throws IOException, InterruptedException {
+        write(sync, KEPT);
+    }
+
+    /** Writes all changes. */
+    void change(URI sync) throws IOException, InterruptedException {
+        write(sync, CHANGES);
+    }
+
+    private void write(URI sync, int count) throws IOException, InterruptedException {
+        writtenBytes = 0;
         try (Peer peer = new Peer(sync, "bulk")) {
-            for (int i = 0; i < CHANGES / CHANGES_PER_FRAME; i++) {
-                Message.Ops ops = new Message.Ops(level, ops(), List.of());
+            for (int i = 0; i < count / CHANGES_PER_FRAME; i++) {
+                Message.Ops ops = new Message.Ops(Level.REPLICATED, ops(), List.of());
                 CborWriter frame = new CborWriter();
                 MessageCodec.encode(ops, frame);
                 writtenBytes += frame.size();
@@ -88,31 +101,35 @@ final class Behind {
     }
 
     /** How a node has caught up, by the times from its start. */
-    String inWords(Duration ready, Duration equal, long sentBytes) {
-        return "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, having been sent %,d bytes"
-                .formatted(writtenBytes, ready.toMillis(), equal.toMillis(), sentBytes);
+    String inWords(Duration ready, Duration equal, Network.Traffic traffic) {
+        return "behind: changes of %,d bytes; ready %d ms and equal %d ms after its start, with %,d bytes in and %,d out"
+                .formatted(writtenBytes, ready.toMillis(), equal.toMillis(), traffic.in(), traffic.out());
     }
 
     /** Whether it has taken more time or more traffic than is allowed. */
-    boolean isOverTheLine(Duration equal, long sentBytes) {
-        return equal.compareTo(EQUAL_AIM) > 0 || sentBytes > TRAFFIC_AIM * writtenBytes;
+    boolean isOverTheLine(Duration equal, Network.Traffic traffic) {
+        return equal.compareTo(EQUAL_AIM) > 0 || traffic.in() + traffic.out() > TRAFFIC_AIM * writtenBytes;
     }
 
-    /** Waits until a node has exactly what was written; false if time runs out. */
-    boolean awaitEqual(Victim node) throws InterruptedException {
+    /** Whether a node answers, and has exactly what was written. */
+    boolean isEqual(Victim node) throws InterruptedException {
+        try {
+            Map<Observation.Slice, Long> found = new HashMap<>(Observation.digests(node.sync(), MAPS));
+            found.values().removeIf(digest -> digest == 0);
+            return found.equals(digests);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Waits for that. */
+    void awaitEqual(Victim node) throws InterruptedException {
         long end = System.nanoTime() + EQUAL_WITHIN.toNanos();
-        while (System.nanoTime() < end) {
-            try {
-                Map<Observation.Slice, Long> found = new HashMap<>(Observation.digests(node.sync(), MAPS));
-                found.values().removeIf(digest -> digest == 0);
-                if (found.equals(digests)) {
-                    return true;
-                }
-            } catch (IOException e) {
-                // not there yet
+        while (!isEqual(node)) {
+            if (System.nanoTime() > end) {
+                throw new IllegalStateException(node + " has not what was written in bulk");
             }
             Thread.sleep(50);
         }
-        return false;
     }
 }

@@ -59,7 +59,8 @@ final class Checker {
 
     /** What is wrong with what each of the nodes tells; nothing if all is well. The first one is remembered for the next time. */
     List<String> check(Map<Place, List<History.Sent>> history, List<Observation> nodes, Stores stores) {
-        List<String> faults = new ArrayList<>(unequal(nodes));
+        List<String> faults =
+                new ArrayList<>(unequal(nodes.stream().map(Observation::digests).toList()));
         // Of equal nodes it is enough to look at the cells of one.
         for (Observation node : faults.isEmpty() ? nodes.subList(0, 1) : nodes) {
             checkCells(history, node, faults);
@@ -75,11 +76,11 @@ final class Checker {
     }
 
     /** Where nodes differ from the first one. */
-    static List<String> unequal(List<Observation> nodes) {
+    static List<String> unequal(List<Map<Observation.Slice, Long>> nodes) {
         List<String> faults = new ArrayList<>();
-        Map<Observation.Slice, Long> first = nodes.get(0).digests();
+        Map<Observation.Slice, Long> first = nodes.get(0);
         for (int i = 1; i < nodes.size(); i++) {
-            Map<Observation.Slice, Long> other = nodes.get(i).digests();
+            Map<Observation.Slice, Long> other = nodes.get(i);
             List<Observation.Slice> differing = first.keySet().stream()
                     .filter(slice -> !Objects.equals(first.get(slice), other.get(slice)))
                     .toList();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The command {@code faults}: trials one after another, each with every fault, until the time is over and each was made once. */
 public final class FaultsRun {
@@ -173,9 +174,9 @@ public final class FaultsRun {
         out.printf(
                 "history: %,d writes, %,d acknowledgements, %,d repeated reads, %,d repairs by clients, %,d nodes downed%n",
                 writes, acknowledged, reads, repairs, downings);
-        Line kills = line(Fault.KILL);
-        boolean isOver = kills.persisted().compareTo(PERSISTED_WITHIN) > 0
-                || kills.replicated().compareTo(REPLICATED_WITHIN) > 0;
+        boolean isOver = Stream.of(line(Fault.KILL), line(Fault.KILL_LEADER), line(Fault.WIPE))
+                .anyMatch(kills -> kills.persisted().compareTo(PERSISTED_WITHIN) > 0
+                        || kills.replicated().compareTo(REPLICATED_WITHIN) > 0);
         if (isOver && setup.nodes() >= Status.REPLICAS && !setup.hasChurn()) {
             out.printf(
                     "over the line: behind a kill nobody is to wait longer than %d and %d ms%n",

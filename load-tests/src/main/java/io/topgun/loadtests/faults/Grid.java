@@ -8,9 +8,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +23,7 @@ final class Grid implements AutoCloseable {
     /** No grid is whole while slots move, and on busy processors three move in a second. */
     private static final Duration WHOLE_WITHIN = Duration.ofMinutes(4);
 
+    private static final String STATUS = "/status?format=json";
     private static final int POLL_MS = 100;
     private static final int VOTERS_MAX = 5;
     private static final Pattern VOTERS = Pattern.compile("topgun_lock_voters (\\d+)");
@@ -59,7 +63,7 @@ final class Grid implements AutoCloseable {
      * As an operator does: who has left is gone with its disk, so that the next of its number cannot bring back what it failed to hand
      * over. If one was kept from handing over, all are started again.
      */
-    private void awaitLeaving() throws IOException, InterruptedException {
+    void awaitLeaving() throws IOException, InterruptedException {
         boolean haveLeft = true;
         for (Victim node : leaving) {
             node.terminate();
@@ -181,13 +185,23 @@ final class Grid implements AutoCloseable {
         return knowing >= wanted;
     }
 
-    /** The least number of replicas that a partition has live, by what all nodes say now; empty if none tells. */
+    /** The least number of replicas that a partition has live, by what all nodes say now, those that leave too; empty if none tells. */
     OptionalInt leastLive() throws InterruptedException {
         List<Status> told = new ArrayList<>();
-        for (Victim node : nodes()) {
-            status(node).ifPresent(told::add);
+        Set<String> ended = new HashSet<>();
+        // Who gives replicas up comes before who takes them: else a move might be seen as begun, and the one before as
+        // not ended.
+        Set<Victim> inTurn = new LinkedHashSet<>();
+        nodes.stream().filter(node -> !node.isRunning()).forEach(inTurn::add);
+        inTurn.addAll(nodes);
+        for (Victim node : inTurn) {
+            if (node.isAlive()) {
+                NodeHttp.get(node.sync(), STATUS).map(Status::of).ifPresent(told::add);
+            } else {
+                ended.add(node.seed());
+            }
         }
-        return told.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Status.leastLive(told));
+        return told.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Status.leastLive(told, ended));
     }
 
     /** Waits until a node says that it takes no writes, or says nothing, as one that leaves; false if time runs out. */
@@ -202,10 +216,12 @@ final class Grid implements AutoCloseable {
         return true;
     }
 
-    /** By how many per cent, begun ones too, the node furthest from the even share of replicas is off; empty if none tells. */
+    /** By how many per cent, begun ones too, the node furthest from the even share of replicas is off; empty if the first does not tell of all. */
     OptionalInt imbalancePercent() throws InterruptedException {
         Optional<Status> status = status(nodes.get(0));
-        if (status.isEmpty() || status.get().leastLive() == 0) {
+        if (status.isEmpty()
+                || status.get().members() != nodes.size()
+                || status.get().leastLive() == 0) {
             return OptionalInt.empty();
         }
         double even = (double) Partitions.COUNT * Math.min(Status.REPLICAS, nodes.size()) / nodes.size();
@@ -222,7 +238,7 @@ final class Grid implements AutoCloseable {
     }
 
     private static Optional<Status> status(Victim node) throws InterruptedException {
-        return get(node, "/status?format=json").map(Status::of);
+        return get(node, STATUS).map(Status::of);
     }
 
     private static Optional<String> get(Victim node, String path) throws InterruptedException {

@@ -3,7 +3,6 @@ package io.topgun.loadtests.faults;
 import static io.topgun.loadtests.faults.Operator.hold;
 
 import io.topgun.loadtests.Status;
-import io.topgun.protocol.Level;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +11,6 @@ import java.util.Optional;
 
 /** Makes faults, and heals them. */
 final class Making {
-    /** As a node has it by default: what is timed is not to take a snapshot every few events. */
-    private static final int USUAL_SNAPSHOT_AFTER = 1_000;
-
     private static final int CLOCK_JUMP_SECONDS = 600;
     private static final int ISOLATED_MS = 60_000;
     /** Longer than a node waits for a sibling before it answers. */
@@ -66,14 +62,14 @@ final class Making {
     }
 
     /** What was written in bulk while a node was away and is not everywhere, whatever has been done since: nobody writes it again. */
-    List<String> lostOfBulk() throws InterruptedException {
-        List<String> lost = new ArrayList<>();
+    List<String> unequalInBulk() throws InterruptedException {
+        List<String> unequal = new ArrayList<>();
         for (Victim node : behind.isPresent() ? grid.nodes() : List.<Victim>of()) {
-            if (!behind.get().awaitEqual(node)) {
-                lost.add("lost: " + node + " has not what was written in bulk");
+            if (!behind.get().isEqual(node)) {
+                unequal.add("unequal: " + node + " has not what was written in bulk");
             }
         }
-        return lost;
+        return unequal;
     }
 
     private static List<String> take(List<String> from) {
@@ -202,8 +198,8 @@ final class Making {
                 }
             }
             case BEHIND -> fallBehind(node);
-            case SCALE -> scaling.scale(NODES_ADDED, 1, step);
-            case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS, step); // some partitions are on these alone
+            case SCALE -> scaling.scale(NODES_ADDED, 1);
+            case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS); // some partitions are on these alone
         }
         grid.awaitWhole();
     }
@@ -290,26 +286,25 @@ final class Making {
         // So that the traffic is that of the changes, and the processors' time that of catching up.
         clients.settle();
         clients.restLocks();
-        node.kill();
         Victim other = grid.others(node).get(0);
         Behind bulk = new Behind();
-        bulk.write(other.sync(), Level.REPLICATED);
         behind = Optional.of(bulk);
-        network.count(node);
+        bulk.prepare(other.sync());
+        bulk.awaitEqual(node);
+        node.kill();
+        bulk.change(other.sync());
+        network.count(node, grid.others(node));
         long startNanos = System.nanoTime();
-        node.start(node.data(), USUAL_SNAPSHOT_AFTER);
+        node.startToBeTimed();
         node.awaitReady();
         Duration ready = Duration.ofNanos(System.nanoTime() - startNanos);
-        boolean isEqual = bulk.awaitEqual(node);
+        bulk.awaitEqual(node);
         Duration equal = Duration.ofNanos(System.nanoTime() - startNanos);
-        if (!isEqual || !bulk.awaitEqual(other)) {
-            throw new IllegalStateException("What was written while " + node + " was away is not everywhere");
-        }
         grid.awaitWhole();
-        long sentBytes = network.counted();
-        String caughtUp = bulk.inWords(ready, equal, sentBytes);
+        Network.Traffic traffic = network.counted();
+        String caughtUp = bulk.inWords(ready, equal, traffic);
         figures.add(caughtUp);
-        if (bulk.isOverTheLine(equal, sentBytes)) {
+        if (bulk.isOverTheLine(equal, traffic)) {
             findings.add(FaultsRun.LATE + caughtUp);
         }
         clients.holds().listen(); // nobody has asked meanwhile

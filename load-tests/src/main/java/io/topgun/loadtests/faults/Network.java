@@ -6,8 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The links between the nodes of one network namespace, cut by a packet filter; clients reach all nodes at all times. */
 final class Network {
@@ -136,24 +137,34 @@ final class Network {
         }
     }
 
-    /** Begins to count what a node is sent by the others. */
-    void count(Victim node) throws InterruptedException {
+    /** Bytes between a node and the others, with all headers. */
+    record Traffic(long in, long out) {}
+
+    /** Begins to count what a node is sent by the others, and what it sends them. */
+    void count(Victim node, List<Victim> others) throws InterruptedException {
+        String hosts = others.stream().map(Victim::host).collect(Collectors.joining(", ", "{ ", " }"));
+        String ports = Stream.concat(Stream.of(node), others.stream())
+                .map(each -> Integer.toString(each.clusterPort()))
+                .distinct()
+                .collect(Collectors.joining(", ", "{ ", " }"));
+        String rule = "add rule ip %s out ip saddr %s ip daddr %s tcp dport %s counter";
         Tool.run("nft", "add", "table", "ip", COUNTS);
         Tool.run("nft", "add chain ip " + COUNTS + " out { type filter hook output priority 0 ; }");
-        Tool.run(
-                "nft",
-                "add rule ip %s out ip daddr %s tcp dport %d counter"
-                        .formatted(COUNTS, node.host(), node.clusterPort()));
+        Tool.run("nft", rule.formatted(COUNTS, hosts, node.host(), ports));
+        Tool.run("nft", rule.formatted(COUNTS, node.host(), hosts, ports));
     }
 
-    /** Ends that; bytes with all headers. */
-    long counted() throws IOException, InterruptedException {
-        Matcher bytes = BYTES.matcher(Tool.output("nft", "list", "table", "ip", COUNTS));
+    /** Ends that. */
+    Traffic counted() throws IOException, InterruptedException {
+        List<Long> bytes = BYTES.matcher(Tool.output("nft", "list", "table", "ip", COUNTS))
+                .results()
+                .map(counter -> Long.parseLong(counter.group(1)))
+                .toList();
         Tool.run("nft", "delete", "table", "ip", COUNTS);
-        if (!bytes.find()) {
+        if (bytes.size() != 2) {
             throw new IOException("nft has counted nothing");
         }
-        return Long.parseLong(bytes.group(1));
+        return new Traffic(bytes.get(0), bytes.get(1));
     }
 
     void heal() throws InterruptedException {

@@ -9,6 +9,7 @@ final class Scaling {
     /** About how long a node takes to leave; a fault comes somewhere in that time. */
     private static final int CHURN_MS = 2_000;
 
+    private static final int LOOK_EVERY_MS = 500;
     private static final int IMBALANCE_PERCENT_MAX = 10;
     private static final Duration BALANCED_WITHIN = Duration.ofSeconds(60);
     /** For each node that comes or goes; later than that it will never be, and nothing more can be tried. */
@@ -61,12 +62,11 @@ final class Scaling {
     }
 
     /** So many times so many nodes join at once, and then leave in the same way. */
-    void scale(int times, int atOnce, Schedule.Step step) throws IOException, InterruptedException {
+    void scale(int times, int atOnce) throws IOException, InterruptedException {
         for (int i = 0; i < times; i++) {
             long beganNanos = System.nanoTime();
             for (int added = 0; added < atOnce; added++) {
-                Victim joining = grid.add();
-                joining.start(joining.data(), step.snapshotEvery());
+                grid.add().startToBeTimed();
             }
             awaitBalance(grid.nodes().size() + " nodes", atOnce, beganNanos);
             clients.open(grid.addresses());
@@ -81,18 +81,19 @@ final class Scaling {
         }
     }
 
-    /** Waits until all replicas are live and evenly spread, counted from the start, or the stop, of so many processes. */
+    /** Waits until replicas are evenly spread, and then until all are live, counted from the start, or the stop, of so many processes. */
     private void awaitBalance(String with, int changed, long beganNanos) throws IOException, InterruptedException {
-        grid.awaitWhole();
-        Duration whole = Duration.ofNanos(System.nanoTime() - beganNanos);
+        grid.awaitLeaving();
         long patienceNanos = BALANCED_AT_ALL_WITHIN.multipliedBy(changed).toNanos();
         while (grid.imbalancePercent().orElse(100) > IMBALANCE_PERCENT_MAX) {
             clients.require(System.nanoTime() - beganNanos < patienceNanos, "Not balanced");
-            Thread.sleep(200);
+            Thread.sleep(LOOK_EVERY_MS);
         }
         Duration balanced = Duration.ofNanos(System.nanoTime() - beganNanos);
-        figures.accept("%s: all replicas live after %d ms, balanced within %d %% after %d ms"
-                .formatted(with, whole.toMillis(), IMBALANCE_PERCENT_MAX, balanced.toMillis()));
+        grid.awaitWhole();
+        Duration whole = Duration.ofNanos(System.nanoTime() - beganNanos);
+        figures.accept("%s: balanced within %d %% after %d ms, all replicas live after %d ms"
+                .formatted(with, IMBALANCE_PERCENT_MAX, balanced.toMillis(), whole.toMillis()));
         if (balanced.compareTo(BALANCED_WITHIN.multipliedBy(changed)) > 0) {
             findings.accept(FaultsRun.LATE + with + " were balanced after " + balanced + " only");
         }

@@ -18,6 +18,7 @@ final class Trial implements AutoCloseable {
     /** Until then what a node lacks may be on its way. Not much longer: every 30 s a comparison makes up for what shipping loses. */
     private static final Duration HEALED_AT_LAST = Duration.ofSeconds(25);
 
+    private static final int LOOK_EVERY_MS = 100;
     private static final int FIRST_SNAPSHOT_AFTER = 100;
     /** Replicas that a partition has live at any time while nodes come and go as they are asked to. */
     private static final int LIVE_MIN = 2;
@@ -225,26 +226,51 @@ final class Trial implements AutoCloseable {
 
     /** Looks at all nodes while nobody writes, as soon as they and all clients have the same. */
     private List<String> check(Checker.Stores stores) throws InterruptedException {
+        List<String> before = awaitEqual();
+        equal = sinceHealed();
         List<Observation> nodes = new ArrayList<>();
         List<String> unequal = observe(nodes);
-        List<String> late = List.of();
         while (!unequal.isEmpty() && sinceHealed().compareTo(HEALED_AT_LAST) < 0) {
-            late = sinceHealed().compareTo(HEALED_WITHIN) >= 0 ? unequal : List.of();
-            Thread.sleep(20);
+            before = unequal;
+            Thread.sleep(LOOK_EVERY_MS);
+            equal = sinceHealed();
             unequal = observe(nodes);
         }
-        equal = sinceHealed();
         List<String> found = new ArrayList<>(unequal);
-        if (!late.isEmpty() && unequal.isEmpty()) {
-            found.add(FaultsRun.LATE + "nodes and clients were equal after " + equal + " only, and before " + late);
+        if (unequal.isEmpty() && !before.isEmpty() && equal.compareTo(HEALED_WITHIN) > 0) {
+            found.add(FaultsRun.LATE + "nodes and clients were equal after " + equal + " only, and before " + before);
         }
         if (nodes.size() == grid.nodes().size()) {
             found.addAll(checker.check(clients.history().copy(), nodes, grid.isOne() ? stores : Checker.Stores.ANY));
         }
         clients.watchers().forEach(watcher -> found.addAll(watcher.holdings().faults()));
         found.addAll(clients.holds().faults());
-        found.addAll(faults.lostOfBulk());
         return found;
+    }
+
+    /** By digests alone, as to read all cells takes seconds; gives what was unequal last, nothing if they were equal at once. */
+    private List<String> awaitEqual() throws InterruptedException {
+        List<String> last = List.of();
+        for (List<String> now = compare(); !now.isEmpty(); now = compare()) {
+            last = now;
+            if (sinceHealed().compareTo(HEALED_AT_LAST) >= 0) {
+                break;
+            }
+            Thread.sleep(LOOK_EVERY_MS);
+        }
+        return last;
+    }
+
+    private List<String> compare() throws InterruptedException {
+        List<Map<Observation.Slice, Long>> digests = new ArrayList<>();
+        for (Victim node : grid.nodes()) {
+            try {
+                digests.add(Observation.digests(node.sync(), Workload.MAPS));
+            } catch (IOException e) {
+                return List.of("stuck: " + node + " cannot be read: " + e);
+            }
+        }
+        return unequal(digests);
     }
 
     private Duration sinceHealed() {
@@ -269,10 +295,15 @@ final class Trial implements AutoCloseable {
         if (isMoving) {
             found.add("unequal: a node still changes");
         }
-        found.addAll(Checker.unequal(nodes));
+        found.addAll(unequal(nodes.stream().map(Observation::digests).toList()));
+        return found;
+    }
+
+    private List<String> unequal(List<Map<Observation.Slice, Long>> digests) throws InterruptedException {
+        List<String> found = new ArrayList<>(Checker.unequal(digests));
+        found.addAll(faults.unequalInBulk());
         for (Watcher watcher : clients.watchers()) {
-            List<Observation.Slice> differing =
-                    watcher.holdings().differing(nodes.get(0).digests());
+            List<Observation.Slice> differing = watcher.holdings().differing(digests.getFirst());
             if (!differing.isEmpty()) {
                 found.add("unequal: a client differs from node 1 in " + differing);
             }

@@ -54,7 +54,9 @@ final class Victim implements AutoCloseable {
     private final Load load;
     private Optional<NodeProcess> process = Optional.empty();
     private Path disk;
-    private int snapshotEvery;
+    /** Empty where its store is as by default. */
+    private OptionalInt snapshotEvery = OptionalInt.empty();
+
     private boolean mayRun;
     private int downings;
 
@@ -119,7 +121,16 @@ final class Victim implements AutoCloseable {
     }
 
     /** Starts it on some data; it is not ready yet. */
-    synchronized void start(Path data, int snapshotsAfter) throws IOException {
+    void start(Path data, int snapshotsAfter) throws IOException {
+        start(data, load.isStressed() ? OptionalInt.of(snapshotsAfter) : OptionalInt.empty());
+    }
+
+    /** Starts it on its own data as users do, without a snapshot or a flush every few events. */
+    void startToBeTimed() throws IOException {
+        start(data(), OptionalInt.empty());
+    }
+
+    private synchronized void start(Path data, OptionalInt snapshotsAfter) throws IOException {
         disk = data;
         snapshotEvery = snapshotsAfter;
         mayRun = true;
@@ -143,12 +154,12 @@ final class Victim implements AutoCloseable {
                 topgun.replica.snapshot-every-events = %d
                 # So that faults fall into flushes too, and a full disk is felt soon.
                 topgun.persistence.rocksdb.write-buffer = 256 KiB
-                """.formatted(snapshotEvery);
+                """.formatted(snapshotEvery.orElse(0));
         String forgetting = load.retention()
                 .map(time -> "topgun.replica { tombstone-retention = %d ms, frontier-every = 500 ms }"
                         .formatted(time.toMillis()))
                 .orElse("");
-        return always + (load.isStressed() ? stressed : "") + forgetting;
+        return always + (snapshotEvery.isPresent() ? stressed : "") + forgetting;
     }
 
     private void launch() throws IOException {
@@ -214,8 +225,13 @@ final class Victim implements AutoCloseable {
         return process().exitCode().orElse(0) == REFUSED;
     }
 
+    /** Whether it runs and was not asked to stop. */
     synchronized boolean isRunning() {
-        return mayRun && process().isAlive();
+        return mayRun && isAlive();
+    }
+
+    synchronized boolean isAlive() {
+        return process.filter(NodeProcess::isAlive).isPresent();
     }
 
     synchronized long pid() {

@@ -51,7 +51,8 @@ final class Writer implements Callable<Integer> {
 
     /** What the writer of a number wants: where there are two nodes or more most want to know their writes on two of them, all if none may be lost. */
     static Level level(int number, int nodes, Load load) {
-        boolean isReplicated = number % 4 != 3 || load.retention().isPresent();
+        // Writers take the nodes in turn: where they are twice as many, each node has some of both kinds.
+        boolean isReplicated = number / nodes % 4 != 1 || load.retention().isPresent();
         return nodes > 1 && isReplicated ? Level.REPLICATED : Level.PERSISTED;
     }
 

@@ -269,7 +269,9 @@ class CheckerTest {
         List<String> faults = checker.check(history.copy(), List.of(sound, stale), Checker.Stores.ANY);
         assertFault("unequal: node 2", faults);
         assertFault("lost: at", faults);
-        assertFault("unequal: node 2", Checker.unequal(List.of(sound, observation())));
+        assertFault(
+                "unequal: node 2",
+                Checker.unequal(List.of(sound.digests(), observation().digests())));
     }
 
     @Test
