@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 
 /**
- * Runs one scenario. The contenders take turns, A B C A B C, so that what else the machine does meets all of them. All are
+ * Runs one scenario. The contenders take turns, A B C C B A, so that what else the machine does, or the one before has left to do, meets all of them. All are
  * up during the whole run; one works at a time.
  *
  * @param <C> the scenario's cases
@@ -37,12 +37,12 @@ final class Runner<C> {
         Machine before = Machine.now();
         try {
             startAll(directory);
-            attemptAll(this::warmUp);
+            attemptAll(entrants(), this::warmUp);
             for (int round = 1; round <= settings.rounds(); round++) {
                 takeRound(round);
             }
             Map<String, String> proofs = new LinkedHashMap<>();
-            attemptAll((name, contender) -> proofs.put(name, prove(name, contender)));
+            attemptAll(entrants(), (name, contender) -> proofs.put(name, prove(name, contender)));
             return results(before, proofs);
         } finally {
             for (Contender<C> contender : running.values()) {
@@ -99,7 +99,7 @@ final class Runner<C> {
 
     private void takeRound(int round) throws IOException, InterruptedException {
         for (C load : scenario.cases()) {
-            attemptAll((name, contender) -> {
+            attemptAll(round % 2 == 1 ? entrants() : entrants().reversed(), (name, contender) -> {
                 if (contender.takes(load)) {
                     take(round, load, name, contender);
                 }
@@ -112,9 +112,14 @@ final class Runner<C> {
         void run(String name, Contender<C> contender) throws IOException, InterruptedException;
     }
 
+    private List<Map.Entry<Entrant<C>, Contender<C>>> entrants() {
+        return List.copyOf(running.entrySet());
+    }
+
     /** A step with all in turn. A peer that fails is out, with all its samples; if ours fails, so does the run. */
-    private void attemptAll(Step<C> step) throws IOException, InterruptedException {
-        for (Map.Entry<Entrant<C>, Contender<C>> one : List.copyOf(running.entrySet())) {
+    private void attemptAll(List<Map.Entry<Entrant<C>, Contender<C>>> all, Step<C> step)
+            throws IOException, InterruptedException {
+        for (Map.Entry<Entrant<C>, Contender<C>> one : all) {
             String name = one.getKey().name();
             try {
                 step.run(name, one.getValue());

@@ -56,8 +56,9 @@ final class RedisRejoined implements Rejoinable {
     @Override
     public Listeners comeBack(Group group) throws IOException {
         Listeners listeners = new Listeners("resume");
+        byte[][] read = {bytes("XREAD"), bytes("STREAMS"), STREAM, bytes(last + "-0")};
         for (int i = 0; i < group.subscribers(); i++) {
-            listeners.begin(address, new RespFraming(), new Returning(group, i, last));
+            listeners.begin(address, new RespFraming(read), new Returning(group, i));
         }
         return listeners;
     }
@@ -87,17 +88,15 @@ final class RedisRejoined implements Rejoinable {
     private static final class Returning extends Listeners.Listener {
         private final Group group;
         private final int number;
-        private final long last;
 
-        Returning(Group group, int number, long last) {
+        Returning(Group group, int number) {
             this.group = group;
             this.number = number;
-            this.last = last;
         }
 
         @Override
         public void onOpen(Link link) {
-            link.send(RespFraming.command(bytes("XREAD"), bytes("STREAMS"), STREAM, bytes(last + "-0")));
+            // it has asked with its first word
         }
 
         /** All records in one answer; of its strings those as long as a payload are payloads. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** A server that passes on each WebSocket frame to all others of its path. */
 final class SocketBroadcaster implements Broadcaster {
@@ -36,11 +37,12 @@ final class SocketBroadcaster implements Broadcaster {
                 .toList();
         listeners.connectAll(address, () -> new WebSocketFraming(uri, ""), all);
         Link writer = listeners.connect(address, new WebSocketFraming(uri, ""), new Listeners.Sender());
-        return new Joined(listeners, (first, count, bytes) -> {
-            for (long number = first; number < first + count; number++) {
-                writer.send(Listeners.payload(number, bytes));
-            }
-        });
+        // In one piece, as ours and Redis get a tick.
+        return new Joined(
+                listeners,
+                (first, count, bytes) -> writer.send(LongStream.range(first, first + count)
+                        .mapToObj(number -> Listeners.payload(number, bytes))
+                        .toList()));
     }
 
     @Override

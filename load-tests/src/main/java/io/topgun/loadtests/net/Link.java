@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -19,6 +21,10 @@ public final class Link implements Framing.Sink {
     private final Handler handler;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Deque<ByteBuffer> waiting = new ArrayDeque<>();
+    /** What is to leave in one piece, once all that was read is answered. */
+    private final List<ByteBuffer> gathered = new ArrayList<>();
+
+    private boolean isGathering;
     private ByteBuffer unread = NOTHING;
     private final LongAdder bytes = new LongAdder();
 
@@ -45,6 +51,11 @@ public final class Link implements Framing.Sink {
         reply(framing.frame(payload));
     }
 
+    /** Sends frames by one system call. */
+    public void send(List<ByteBuffer> payloads) {
+        reply(joined(payloads.stream().map(framing::frame).toList()));
+    }
+
     @Override
     public void reply(ByteBuffer bytes) {
         try {
@@ -55,6 +66,10 @@ public final class Link implements Framing.Sink {
     }
 
     private synchronized void write(ByteBuffer bytes) throws IOException {
+        if (isGathering) {
+            gathered.add(bytes);
+            return;
+        }
         if (waiting.isEmpty()) {
             this.bytes.add(channel.write(bytes));
         }
@@ -77,7 +92,7 @@ public final class Link implements Framing.Sink {
         key.interestOpsAnd(~SelectionKey.OP_WRITE);
     }
 
-    /** Reads what is there by way of a buffer that all links share. */
+    /** Reads what is there by way of a buffer that all links share. What is sent meanwhile leaves together, as it does from the peers' own clients. */
     void read(ByteBuffer shared) throws IOException {
         shared.clear();
         int count = channel.read(shared);
@@ -86,18 +101,31 @@ public final class Link implements Framing.Sink {
         }
         bytes.add(count);
         shared.flip();
+        gather(true);
         if (!unread.hasRemaining()) {
             framing.read(shared, this);
-            unread = shared.hasRemaining() ? copy(NOTHING, shared) : NOTHING;
+            unread = shared.hasRemaining() ? joined(List.of(shared)) : NOTHING;
         } else {
-            unread = copy(unread, shared);
+            unread = joined(List.of(unread, shared));
             framing.read(unread, this);
+        }
+        gather(false);
+    }
+
+    private synchronized void gather(boolean isOn) throws IOException {
+        isGathering = isOn;
+        if (!gathered.isEmpty()) {
+            write(gathered.size() == 1 ? gathered.getFirst() : joined(gathered));
+            gathered.clear();
         }
     }
 
-    private static ByteBuffer copy(ByteBuffer first, ByteBuffer second) {
-        ByteBuffer both = ByteBuffer.allocate(first.remaining() + second.remaining());
-        return both.put(first).put(second).flip();
+    /** A copy of all in one. */
+    private static ByteBuffer joined(List<ByteBuffer> pieces) {
+        ByteBuffer all = ByteBuffer.allocate(
+                pieces.stream().mapToInt(ByteBuffer::remaining).sum());
+        pieces.forEach(all::put);
+        return all.flip();
     }
 
     @Override

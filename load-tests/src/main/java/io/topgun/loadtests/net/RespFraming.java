@@ -9,11 +9,23 @@ import java.util.function.Consumer;
 public final class RespFraming implements Framing {
     private static final byte[] CRLF = {'\r', '\n'};
 
+    private final byte[] opening;
     private boolean open;
+
+    /** Of a connection that is open once a PING is answered. */
+    public RespFraming() {
+        opening = command("PING".getBytes(StandardCharsets.US_ASCII)).array();
+    }
+
+    /** Of one that begins with a command, as Redis needs no greeting: nobody is told that it is open. */
+    public RespFraming(byte[][] words) {
+        opening = command(words).array();
+        open = true;
+    }
 
     @Override
     public byte[] opening() {
-        return command("PING".getBytes(StandardCharsets.US_ASCII)).array();
+        return opening;
     }
 
     @Override
@@ -81,7 +93,14 @@ public final class RespFraming implements Framing {
     }
 
     private static int number(ByteBuffer came, int start, int end) {
-        return Integer.parseInt(StandardCharsets.US_ASCII.decode(came.slice(start, end - start)), 0, end - start, 10);
+        if (came.get(start) == '-') {
+            return -1; // of what is not there
+        }
+        int number = 0;
+        for (int at = start; at < end; at++) {
+            number = 10 * number + came.get(at) - '0';
+        }
+        return number;
     }
 
     /** A frame is one command or several, encoded already. */

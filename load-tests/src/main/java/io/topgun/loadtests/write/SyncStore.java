@@ -1,5 +1,6 @@
 package io.topgun.loadtests.write;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -31,10 +32,12 @@ final class SyncStore implements Store.InProcess {
     }
 
     private void append(int ops) {
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        for (int i = 0; i < ops; i++) {
+            frame.writeBytes(puts.next().valueBytes());
+        }
         try {
-            for (int i = 0; i < ops; i++) {
-                written += file.write(ByteBuffer.wrap(puts.next().valueBytes()));
-            }
+            written += file.write(ByteBuffer.wrap(frame.toByteArray()));
             file.force(false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -32,8 +32,6 @@ public final class WriteScenarios {
     private static final String HAZELCAST = "hazelcast";
     private static final String ROCKSDB = "rocksdbjni";
     private static final String SYNC = "fdatasync";
-    /** A client of Hazelcast has one connection for all its writers; a page or a service of ours has one too. */
-    private static final int SHARED_SOCKETS = 8;
     /** With so many, the replicas of three nodes gather several operations at a time, as those of a lone node do with fewer. */
     private static final int MANY = 512;
 
@@ -90,10 +88,9 @@ public final class WriteScenarios {
                 List.of(WriteLoad.closed(1), WriteLoad.closed(32)),
                 List.of(
                         ours(
-                                "level APPLIED, " + SHARED_SOCKETS
-                                        + " WebSockets; its journal is written, and not synced",
+                                "level APPLIED, one WebSocket, as Hazelcast's client has one connection; its journal is written, and not synced",
                                 Level.APPLIED,
-                                SHARED_SOCKETS),
+                                1),
                         new Entrant<>(
                                 HAZELCAST,
                                 "5.7.0, one member, no backup, one client: setAsync, putAllAsync",
@@ -116,9 +113,8 @@ public final class WriteScenarios {
                 List.of(
                         new Entrant<>(
                                 Entrant.OURS,
-                                "three nodes, level REPLICATED: synced on two; " + SHARED_SOCKETS + " WebSockets",
-                                directory -> new StoreContender(
-                                        new TopGunStore(directory, Level.REPLICATED, SHARED_SOCKETS, 3))),
+                                "three nodes, level REPLICATED: synced on two; a WebSocket to each",
+                                directory -> new StoreContender(new TopGunStore(directory, Level.REPLICATED, 3, 3))),
                         new Entrant<>(
                                 HAZELCAST,
                                 "5.7.0, three members, one synced backup, in memory; one client",
