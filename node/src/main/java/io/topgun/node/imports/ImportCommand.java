@@ -71,6 +71,12 @@ public final class ImportCommand {
         try (Uplink uplink = new Uplink(options.url(), options.token(), newWriter())) {
             Message.Welcome welcome = uplink.greet();
             while (true) {
+                String node = welcome.nodeId();
+                if (ResumeState.load(stateFile)
+                        .filter(state -> !state.nodeId().equals(node))
+                        .isPresent()) {
+                    out.println("Another node answers, or one that has lost its data: all rows are sent again.");
+                }
                 try (RowFile file = new RowFile(options.file());
                         Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size())) {
                     Importer.Start start = new Importer.Start(stateFile, welcome);
@@ -81,7 +87,6 @@ public final class ImportCommand {
                         case Importer.Elsewhere elsewhere -> welcome = elsewhere.welcome();
                     }
                 }
-                out.println("Another node answers, or one that has lost its data: all rows are sent again.");
             }
         }
     }

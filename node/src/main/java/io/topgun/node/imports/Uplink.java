@@ -113,7 +113,8 @@ final class Uplink implements AutoCloseable {
             addresses.settle();
             backoff.reset();
         }
-        if (!addresses.next()) {
+        // The same node once more if it has answered: another one has to be sent all rows.
+        if (!addresses.stay() && !addresses.next()) {
             backoff.start();
         }
         why = reason;
