@@ -21,8 +21,8 @@ final class Leaving {
     private final Readiness readiness;
     private final Locks locks;
 
-    /** Whether it has left with a vote that those who stay cannot do without. */
-    private volatile boolean isNeededForLocks;
+    /** Whether it may have a vote that those who stay cannot do without: also if the shutdown has not waited for it to retire. */
+    private volatile boolean isNeededForLocks = true;
 
     Leaving(DistributedDirectory directory, Membership membership, Readiness readiness, Locks locks) {
         this.directory = directory;
