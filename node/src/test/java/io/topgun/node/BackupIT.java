@@ -164,10 +164,11 @@ class BackupIT {
                 NodeProcess second = NodeProcess.start(copies.get(1), all);
                 NodeProcess third = NodeProcess.start(copies.get(2), all)) {
             for (NodeProcess node : List.of(first, second, third)) {
+                int ready = node.port(); // three that start at once take half a minute of a slow machine
                 // The first answer counts; for a moment when a replica has moved a node takes no new connection.
                 var lost = await().atMost(PATIENCE)
                         .ignoreExceptionsInstanceOf(IOException.class)
-                        .until(() -> SteadyWriter.lost(node.port(), "steady", before), answer -> true);
+                        .until(() -> SteadyWriter.lost(ready, "steady", before), answer -> true);
                 assertEquals(List.of(), lost);
             }
         }

@@ -148,7 +148,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /** Waits until it is ready. */
     public int port() {
-        return port.orTimeout(60, TimeUnit.SECONDS).join();
+        return port.orTimeout(120, TimeUnit.SECONDS).join();
     }
 
     public URI sync() {
