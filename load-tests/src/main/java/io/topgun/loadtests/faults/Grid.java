@@ -189,8 +189,7 @@ final class Grid implements AutoCloseable {
     OptionalInt leastLive() throws InterruptedException {
         List<Status> told = new ArrayList<>();
         Set<String> ended = new HashSet<>();
-        // Who gives replicas up comes before who takes them: else a move might be seen as begun, and the one before as
-        // not ended.
+        // Givers before takers: else a move might be seen as begun, and the one before as not ended.
         Set<Victim> inTurn = new LinkedHashSet<>();
         nodes.stream().filter(node -> !node.isRunning()).forEach(inTurn::add);
         inTurn.addAll(nodes);

@@ -94,7 +94,7 @@ public final class ExportCommand {
     private <V> void print(String as, TopGunClient client, Live<V> entries)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         await(entries.synced(), client);
-        // Lines are sorted, not values: as trees those take ten times as much.
+        // Lines are sorted, not values: as trees those take far more.
         SortedMap<String, byte[]> lines = new TreeMap<>();
         for (Iterator<Map.Entry<String, V>> all = entries.entries().iterator(); all.hasNext(); ) {
             Map.Entry<String, V> entry = all.next();
