@@ -9,10 +9,17 @@ import io.topgun.crdt.ValueCell;
 public final class ObjectValues {
     private ObjectValues() {}
 
-    /** What sets or removes a whole object, as a value: for a key that has held something else. */
+    /** An object, or its removal, as a value: for a key that has held something else. It has the stamp of its last change. */
     public static ValueCell toValue(FieldsCell whole) {
         Stamp stamp = whole.base().orElseThrow().stamp();
-        return whole.isPresent() ? ValueCell.set(stamp, objectOf(whole), whole.life()) : ValueCell.remove(stamp);
+        if (!whole.isPresent()) {
+            return ValueCell.remove(stamp);
+        }
+        for (int i = 0; i < whole.size(); i++) {
+            Stamp own = whole.ownStamp(i);
+            stamp = own != null && own.compareTo(stamp) > 0 ? own : stamp;
+        }
+        return ValueCell.set(stamp, objectOf(whole), whole.life());
     }
 
     /** All fields as one value in canonical form. */

@@ -10,6 +10,7 @@ import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.partition.Clash;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.ReadReply;
@@ -176,7 +177,8 @@ public final class EntryReads {
 
         /** What two replicas will both have once each has heard of the other. */
         private static Cell together(Cell a, Cell b) {
-            return Kinds.merge(Kinds.withOwnShares(a, b), Kinds.withOwnShares(b, a));
+            return Kinds.merge(
+                    Clash.settled(Kinds.withOwnShares(a, b), b), Clash.settled(Kinds.withOwnShares(b, a), a));
         }
     }
 }

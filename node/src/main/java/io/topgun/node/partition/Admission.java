@@ -3,8 +3,6 @@ package io.topgun.node.partition;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CellKind;
 import io.topgun.crdt.Kinds;
-import io.topgun.crdt.Stamp;
-import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
@@ -144,12 +142,13 @@ final class Admission {
             boolean isOther = state != null && state.kind() != arriving.cell().kind();
             clashes += isOther ? 1 : 0;
             Cell cell = Kinds.withOwnShares(arriving.cell(), state);
-            Cell joined = state == null ? cell : Kinds.merge(state, cell);
+            Cell delta = Clash.settled(cell, state);
+            Cell joined = state == null ? delta : Kinds.merge(state, delta);
             if (joined == state || (state != null && isForgotten(cell, state))) {
                 continue;
             }
             if (isTrusted || !staleness.isStale(cell, isOther ? null : state)) {
-                take(entry, cell, joined);
+                take(entry, delta, joined);
                 continue;
             }
             stale += cell.pruned(frontierMs).isPresent() ? 1 : 0;
@@ -211,7 +210,7 @@ final class Admission {
         Optional<CellKind> kind =
                 Optional.ofNullable(state != null ? state : entry.delta).map(Cell::kind);
         boolean isOther = kind.isPresent() && kind.get() != op.delta().kind();
-        if (isOther && !isToReplace(state, op.delta())) {
+        if (isOther && !Clash.isToReplace(state, op.delta())) {
             return rejection(op, ErrorCode.KIND_MISMATCH, "the key holds a cell of kind " + kind.get());
         }
         if (staleness.isStale(op.delta(), isOther ? null : state)) {
@@ -246,18 +245,6 @@ final class Admission {
         }
         take(entry, op.delta(), joined);
         return Optional.empty();
-    }
-
-    /**
-     * Whether a whole value takes the place of an object: an application may well put a text where an object was, and null where one will
-     * be. The other way there is no way, since a value stays wherever it meets an object ({@link Kinds}); so it must be the later one,
-     * by when it was set: its touch has all of it, too.
-     */
-    private static boolean isToReplace(@Nullable Cell state, Cell delta) {
-        return state != null
-                && state.kind() == CellKind.FIELDS
-                && delta instanceof ValueCell value
-                && Stamp.msOf(value.time()) >= state.newestMs();
     }
 
     private static Optional<Rejection> rejection(Op op, ErrorCode code, String text) {

@@ -247,10 +247,11 @@ public record NodeSettings(
         return bytes;
     }
 
+    /** States are read up to 256 deep, and an object that becomes a value is one deeper than its fields. */
     private static int depth(Config limits) {
         int depth = positive(limits, "depth-max");
-        if (depth > 256) {
-            throw new SettingsException("Invalid setting: depth-max is " + depth + ", not 1 to 256");
+        if (depth > 255) {
+            throw new SettingsException("Invalid setting: depth-max is " + depth + ", not 1 to 255");
         }
         return depth;
     }

@@ -142,6 +142,14 @@ class EntryReadsTest {
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(LAST)));
     }
 
+    @Test
+    void shouldReadThatAnEntryIsRemovedWhenAReplicaThatLacksItsValueHasTakenThat() throws Exception {
+        Stamp later = Stamp.of(LAST.cell().newestMs() + 1, 0, "w");
+        Node lacking = Node.live(new Entry("m", "k", FieldsCell.delete(later)));
+        assertEquals(
+                Optional.of(List.of(new Entry("m", "k", ValueCell.remove(later)))), read(Node.live(LAST), lacking));
+    }
+
     /** One has folded its shares before the other one's reached it. */
     @Test
     void shouldCountAShareThatAFoldedPartLacks() throws Exception {

@@ -83,7 +83,7 @@ class NodeSettingsTest {
                 "topgun.limits.frame-bytes-max = 4 MiB",
                 "topgun.limits.value-bytes-max = 2 GiB",
                 "topgun.limits.depth-max = 0",
-                "topgun.limits.depth-max = 257",
+                "topgun.limits.depth-max = 256",
                 "topgun.limits.clock-ahead-max = soon",
                 "topgun.limits.clock-ahead-max = 0s",
                 "topgun.limits.clock-ahead-max = 60 days",
