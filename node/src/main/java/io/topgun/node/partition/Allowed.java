@@ -32,7 +32,7 @@ record Allowed(List<Selection> rows, long nowMs) {
 
     /** Whether it may be allowed soon: others may have what is missing here, and a removal's time will come. */
     boolean mayBeSoon(Op op, Cell next) {
-        boolean mayBeBehind = next instanceof FieldsCell fields && !fields.hasBase();
+        boolean mayBeBehind = next instanceof FieldsCell fields && !fields.isPresent();
         return isGone(next) || (mayBeBehind && op.delta().newestMs() > nowMs - BEHIND_MS);
     }
 

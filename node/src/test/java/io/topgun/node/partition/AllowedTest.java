@@ -18,6 +18,8 @@ import io.topgun.protocol.Selection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that may write only the entries of a map that are its own. */
 class AllowedTest {
@@ -107,8 +109,12 @@ class AllowedTest {
     }
 
     /** It may have been made at another replica a moment ago. */
-    @Test
-    void shouldHaveAChangeOfAnUnknownEntrySentAgainForAWhile() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHaveAChangeOfAnUnknownEntrySentAgainForAWhile(boolean wasRemovedOnce) {
+        if (wasRemovedOnce) {
+            state.apply(Histories.merged("tasks", "k", removal()));
+        }
         long nowMs = ms + 5_000;
         Apply apply = new Apply(
                 List.of(new Op(1, "tasks", "k", update("text", "mine"))),
