@@ -1,0 +1,53 @@
+package io.topgun.node.imports;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.topgun.protocol.Message;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class ImporterTest {
+    private static final long BACKOFF_MS_MIN = 125;
+
+    /** One run, from the greeting of a node to that of another. */
+    private static Message.Welcome run(ImportOptions options, Uplink uplink, Message.Welcome welcome)
+            throws IOException, InterruptedException {
+        Importer.Start start = new Importer.Start(options.file().resolveSibling("state"), welcome);
+        try (RowFile file = new RowFile(options.file());
+                Progress progress = new Progress(System.out, false, () -> 0, file.size())) {
+            Importer.End end = new Importer(options, file, uplink, progress, start).run();
+            return assertInstanceOf(Importer.Elsewhere.class, end).welcome();
+        }
+    }
+
+    @Test
+    @Timeout(20)
+    void shouldGoToTheOtherNodeAndPauseBeforeItComesBackWhenEachSendsItOn(@TempDir Path dir) throws Exception {
+        Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"}]");
+        try (SendingOnNode a = new SendingOnNode("a");
+                SendingOnNode b = new SendingOnNode("b")) {
+            a.sendOnTo(b);
+            b.sendOnTo(a);
+            List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", a.url());
+            ImportOptions options = ImportOptions.parse(args, Map.of());
+            try (Uplink uplink = new Uplink(options.url(), options.token(), "import")) {
+                Message.Welcome other = run(options, uplink, uplink.greet());
+                assertEquals("b", other.nodeId());
+
+                long startNanos = System.nanoTime();
+                assertEquals("a", run(options, uplink, other).nodeId());
+                long tookMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+                assertTrue(tookMs >= BACKOFF_MS_MIN, "back after " + tookMs + " ms");
+            }
+        }
+    }
+}
