@@ -120,15 +120,17 @@ final class NodeMetrics {
     static void bindPartitions(MeterRegistry registry, Directory directory, int replicas) {
         for (int live = 0; live <= replicas; live++) {
             int count = live;
-            Gauge.builder("topgun.partitions", directory, d -> partitions(d.view(), count))
+            Gauge.builder("topgun.partitions", directory, d -> partitions(d.view(), count, replicas))
                     .description("Partitions with so many live replicas in the cluster, as this node sees it")
                     .tag("live", Integer.toString(live))
                     .register(registry);
         }
     }
 
-    private static int partitions(ClusterView view, int live) {
-        return ClusterView.partitions(partition -> view.count(partition, ReplicaState.LIVE::equals) == live);
+    /** While a replica moves there may be one more than there shall be. */
+    private static int partitions(ClusterView view, int live, int replicas) {
+        return ClusterView.partitions(
+                partition -> Math.min(view.count(partition, ReplicaState.LIVE::equals), replicas) == live);
     }
 
     private void bind(RocksPersistence store) {
@@ -144,7 +146,7 @@ final class NodeMetrics {
                 s -> s.health().waitingWrites());
         count(
                 "topgun.store.writes",
-                "Events, snapshots and deletions committed",
+                "Appends, snapshots and deletions committed",
                 store,
                 s -> s.stats().writes());
         count(
@@ -194,7 +196,7 @@ final class NodeMetrics {
     private void bind(ReplicationMetrics replication) {
         gauge(
                 "topgun.replication.lag",
-                "Changes of the replicas here that no sibling has yet",
+                "Events by which the replicas here are ahead of all their siblings",
                 replication,
                 ReplicationMetrics::lag);
         count(
@@ -233,7 +235,7 @@ final class NodeMetrics {
 
     private void waits(String result, ReplicationMetrics of, ToDoubleFunction<ReplicationMetrics> value) {
         FunctionCounter.builder("topgun.replication.waits", of, value)
-                .description("Frames of operations that waited for a second node")
+                .description("Waits for a second node, one for each frame and partition")
                 .tag("result", result)
                 .register(registry);
     }

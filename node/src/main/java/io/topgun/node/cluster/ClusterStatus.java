@@ -34,6 +34,10 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
         return Math.min(replicas, view.nodes().size());
     }
 
+    private int lackingNodes() {
+        return replicas - wanted();
+    }
+
     /** Those that are live on fewer than so many such nodes. */
     private List<Integer> partitions(Predicate<NodeInfo> such, int least) {
         List<NodeInfo> nodes = view.nodes().stream().filter(such).toList();
@@ -62,6 +66,9 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
                     .append(node.fault().isEmpty() ? "" : "; " + node.trouble())
                     .append('\n');
         }
+        if (!view.isComplete()) {
+            text.append("Nodes may be missing here: the one asked is no member yet, or has not heard of all.\n");
+        }
         List<Integer> none = withoutReplica();
         List<Integer> few = underReplicated();
         if (!none.isEmpty()) {
@@ -84,12 +91,12 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
         if (withoutRoom > 0) {
             text.append(withoutRoom(withoutRoom)).append(".\n");
         }
-        if (wanted() < replicas) {
+        if (lackingNodes() > 0) {
             text.append("For ")
                     .append(replicas)
                     .append(" replicas the cluster lacks ")
-                    .append(replicas - wanted());
-            text.append(replicas - wanted() == 1 ? " node.\n" : " nodes.\n");
+                    .append(lackingNodes());
+            text.append(lackingNodes() == 1 ? " node.\n" : " nodes.\n");
         }
         return text.toString();
     }
@@ -136,6 +143,8 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
             json.writeStartObject();
             json.writeStringField("asked", view.self().address());
             json.writeNumberField("replicas", replicas);
+            json.writeBooleanField("complete", view.isComplete());
+            json.writeNumberField("lackingNodes", lackingNodes());
             json.writeArrayFieldStart("nodes");
             for (NodeInfo node : view.nodes()) {
                 write(json, node, room.capacity(node));

@@ -226,7 +226,7 @@ final class Session {
     }
 
     private void onOps(Message.Ops ops) {
-        metrics.received(ops.ops().size());
+        metrics.received(ops.ops().size() + ops.rejections().size());
         long stampMsMax = wallMs.getAsLong() + settings.limits().clockAheadMsMax();
         inFlight.submit(granted.rights().judge(ops), granted.rights().limits(ops), stampMsMax);
     }

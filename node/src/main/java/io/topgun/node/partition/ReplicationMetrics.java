@@ -40,7 +40,7 @@ public final class ReplicationMetrics {
         lag.add(more);
     }
 
-    /** Changes of all replicas here that no sibling of theirs has yet. */
+    /** Events by which all replicas here are ahead of their siblings. */
     public long lag() {
         return lag.sum();
     }
@@ -75,12 +75,12 @@ public final class ReplicationMetrics {
         return kindClashes.sum();
     }
 
-    /** Frames of operations that waited for another replica and were told it has them. */
+    /** How often what a frame had for a partition waited for another replica, and got there. */
     public long replicated() {
         return replicated.sum();
     }
 
-    /** Frames of operations that waited for another replica in vain. */
+    /** How often it waited in vain. */
     public long notReplicated() {
         return notReplicated.sum();
     }

@@ -98,7 +98,7 @@ final class Replicator {
 
     /** Whether it is to stop and its heirs have everything. Where there are none, any sibling with what clients wrote here will do. */
     boolean isHandedOver(PartitionState state) {
-        return handOver.isDone(state) && shipping.lag() == 0;
+        return handOver.isDone(state) && shipping.isShipped();
     }
 
     private List<Event> note(PartitionState state) {

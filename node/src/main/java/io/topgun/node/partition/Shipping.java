@@ -16,6 +16,7 @@ final class Shipping {
     private final Tail tail;
     private final Followers followers = new Followers();
     private final Laps laps = new Laps();
+    private long recoveredSeq;
 
     /** A log that is shipped, of this run of a node and its store. */
     Shipping(NodeInfo self, Lineage lineage, int tailBytesMax) {
@@ -33,13 +34,19 @@ final class Shipping {
         return tail.writtenSeq();
     }
 
-    /** How many of its last changes no sibling has; none if there is no sibling. */
+    /** Whether a sibling has told that it has all which is to be shipped, or there is none. */
+    boolean isShipped() {
+        return !followers.hasSiblings() || followers.highWater() >= tail.writtenSeq();
+    }
+
+    /** By how many events the log is ahead of all siblings. Not by those that it has recovered: it has only not been told who has these. */
     long lag() {
-        return followers.hasSiblings() ? Math.max(0, tail.writtenSeq() - followers.highWater()) : 0;
+        return isShipped() ? 0 : tail.writtenSeq() - Math.max(followers.highWater(), recoveredSeq);
     }
 
     /** The replica has recovered up to this number; who asked it before asks again. */
     void restart(long seq) {
+        recoveredSeq = seq;
         tail.restart(seq);
         followers.restart();
     }

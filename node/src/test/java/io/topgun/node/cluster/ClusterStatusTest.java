@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -43,6 +44,22 @@ class ClusterStatusTest {
         assertTrue(status(2, first, node(2, true, ALL_LIVE).leaving()).inWords().endsWith(few));
         NodeInfo hanging = node(2, true, ALL_LIVE).fault(NodeInfo.HANGS);
         assertTrue(status(2, first, hanging).inWords().endsWith(few));
+    }
+
+    @Test
+    void shouldTellProgramsTooWhenNodesAreGone() throws IOException {
+        JsonNode json =
+                new ObjectMapper().readTree(status(3, node(1, true, ALL_LIVE)).inJson());
+        assertEquals(2, json.get("lackingNodes").intValue());
+        assertTrue(json.get("complete").booleanValue());
+    }
+
+    @Test
+    void shouldSayThatItDoesNotKnowAllWhenItHasNotJoined() throws IOException {
+        NodeInfo own = node(1, true, Replicas.NONE);
+        ClusterStatus status = new ClusterStatus(new ClusterView(own.id(), List.of(own), false), 3, Awaited.NOBODY);
+        assertTrue(status.inWords().contains("no member yet"));
+        assertFalse(new ObjectMapper().readTree(status.inJson()).get("complete").booleanValue());
     }
 
     @Test

@@ -178,6 +178,18 @@ class ShippingTest {
     }
 
     @Test
+    void shouldNeitherLagByWhatItHasRecoveredNorTakeItForShipped() {
+        write("k1");
+        shipping.restart(state.seq());
+        assertEquals(0, shipping.lag());
+        assertFalse(shipping.isShipped());
+        write("k2");
+        assertEquals(1, shipping.lag());
+        follow(A, at(2), false);
+        assertTrue(shipping.isShipped());
+    }
+
+    @Test
     void shouldTakeAPositionAsAnAcknowledgementOnlyWhenItIsComplete() {
         write("k");
         follow(A, new LogPosition(STORE, INCARNATION, Cursor.at(1), false), true);
