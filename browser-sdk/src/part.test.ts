@@ -256,6 +256,21 @@ describe('what is written through a selection', () => {
     expect(doing?.positions).toEqual([{ ...nowhere, seqs: [partitionOf('a'), 0] }]);
   });
 
+  it('is shown and changed where it is set again offline, though it has left as a value', async () => {
+    const client = await live(connect());
+    const todo = column(client, 'todo');
+    await todo.synced;
+    peer.change(1, { map: todo.name, key: 'a', cell: set(1, MILK) });
+    peer.change(2, { map: todo.name, key: 'a', cell: valueCell(stampAt(2), undefined, FOREVER) });
+    peer.change(3, { map: todo.name, key: 'b', cell: set(3, MILK) });
+    await until('all has come', () => todo.has('b'));
+    client.connection.pause();
+    todo.set('a', MILK);
+    expect(todo.get('a')).toEqual(MILK);
+    todo.update('a', { text: 'oat milk' });
+    expect(todo.get('a')).toEqual({ ...MILK, text: 'oat milk' });
+  });
+
   it('does not come back offline into one that it has left since', async () => {
     const storage = new MemoryStore();
     const client = await live(connect({ storage }));

@@ -1,6 +1,6 @@
 import type { Cell } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
-import { join } from './join.ts';
+import { join, overlay } from './join.ts';
 import { partitionOf } from './partition.ts';
 import { mayBeForgotten } from './receding.ts';
 import { isSelected, type Wanted } from './selection.ts';
@@ -46,7 +46,8 @@ export class Part {
   behind(key: string, cell: Cell): Cell {
     const departed = this.departed(key);
     if (departed === undefined) return cell;
-    const all = join(departed, cell);
+    // Not for fields: of these a part has come, which is not to be taken for a whole value.
+    const all = departed.kind === 'value' ? overlay(departed, cell) : join(departed, cell);
     return isStillWhole(cell, all) ? all : departed;
   }
 

@@ -4,6 +4,7 @@ import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Selection;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -68,8 +69,20 @@ final class Departed {
         if (left == null) {
             return cell;
         }
-        Cell all = Kinds.merge(left.cell, cell);
+        Cell all = Kinds.merge(left.cell, asSentBehind(left.cell, cell));
         return staysWhole(cell, all) ? all : left.cell;
+    }
+
+    /** The server is going to refuse an object that is set behind a value, and to be sent it as one. */
+    private static Cell asSentBehind(Cell left, Cell own) {
+        return left instanceof ValueCell value
+                        && own instanceof FieldsCell object
+                        && !object.isTouch()
+                        && object.base()
+                                .filter(base -> base.stamp().compareTo(value.stamp()) > 0)
+                                .isPresent()
+                ? ObjectValues.toValue(object)
+                : own;
     }
 
     void remove(String key) {

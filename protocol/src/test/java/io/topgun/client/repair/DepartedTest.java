@@ -1,0 +1,30 @@
+package io.topgun.client.repair;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Life;
+import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.ObjectValues;
+import io.topgun.protocol.Selection;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DepartedTest {
+    private final Departed departed =
+            new Departed(Selection.of("cards?{\"list\":1}").orElseThrow());
+
+    private static FieldsCell card(long ms) {
+        return FieldsCell.set(Stamp.of(ms, 0, "w"), Life.FOREVER, new String[] {"list"}, new byte[] {1});
+    }
+
+    @Test
+    void shouldShowAnOwnObjectOnlyWhenItIsSetBehindTheValueAsWhichItsEntryHasLeft() {
+        ValueCell farewell = ValueCell.remove(Stamp.of(200, 0, "w"));
+        departed.put("k", Optional.of(card(100)), farewell);
+        assertEquals(ObjectValues.toValue(card(300)), departed.behind("k", card(300)));
+        FieldsCell update = FieldsCell.update(Stamp.of(300, 0, "w"), new String[] {"text"}, new byte[] {2});
+        assertEquals(farewell, departed.behind("k", card(100).merge(update)));
+    }
+}
