@@ -136,9 +136,15 @@ final class Admission {
     Arrival arrive(List<Entry> cellsOfSibling, boolean isTrusted) {
         int stale = 0;
         int clashes = 0;
+        List<List<Entry>> changes = new ArrayList<>(1);
         for (Entry arriving : cellsOfSibling) {
             Pending entry = pending(arriving.map(), arriving.key());
             Cell state = entry.state;
+            if (state == null
+                    && entry.delta != null
+                    && entry.delta.kind() != arriving.cell().kind()) {
+                changes.addAll(takeChanges()); // or a removal that is forgotten at once would outdo it
+            }
             boolean isOther = state != null && state.kind() != arriving.cell().kind();
             clashes += isOther ? 1 : 0;
             Cell cell = Kinds.withOwnShares(arriving.cell(), state);
@@ -155,7 +161,8 @@ final class Admission {
             // The rest may be what a client has just added there, which counts as replicated once this is answered.
             new Remains(frontierMs).of(cell, state).ifPresent(rest -> takeIfNew(entry, rest));
         }
-        return new Arrival(takeChanges(), stale, clashes);
+        changes.addAll(takeChanges());
+        return new Arrival(changes, stale, clashes);
     }
 
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing

@@ -37,6 +37,19 @@ public final class Clash {
         return arriving;
     }
 
+    /**
+     * Whether a shipment has a cell of another kind than one here that its sender has forgotten. That has to go first, as it does in a
+     * comparison; a shipment's frontier comes behind its cells.
+     */
+    static boolean isWithForgotten(Replication.Shipment shipment, PartitionState state) {
+        return shipment.frontierMs() > state.frontierMs()
+                && shipment.entries().stream()
+                        .anyMatch(entry -> state.cell(entry.map(), entry.key())
+                                .filter(own -> own.kind() != entry.cell().kind())
+                                .filter(own -> own.pruned(shipment.frontierMs()).isEmpty())
+                                .isPresent());
+    }
+
     /** A later update alone does not count: it would bring back all of an object that the value has replaced or removed. */
     private static ValueCell later(ValueCell value, FieldsCell object) {
         boolean isReplaced = object.base()

@@ -229,9 +229,11 @@ final class MapRepair {
         List<Repair.Address> dropped = new ArrayList<>();
         own.inBuckets(map, depth, Set.copyOf(fetched.buckets()), (bucket, mine, digest) -> {
             Entry theirs = merged.get(mine.key());
-            merged.computeIfPresent(
-                    mine.key(), (key, it) -> new Entry(map, key, Kinds.withOwnShares(it.cell(), mine.cell())));
             Optional<Cell> rest = remains.of(mine.cell(), theirs == null ? null : theirs.cell());
+            if (theirs != null) {
+                Cell cell = Clash.settled(Kinds.withOwnShares(theirs.cell(), mine.cell()), rest.orElse(null));
+                merged.put(mine.key(), new Entry(map, mine.key(), cell));
+            }
             if (!rest.equals(Optional.of(mine.cell()))) {
                 dropped.add(new Repair.Address(map, mine.key()));
                 rest.ifPresent(cell -> merged.merge(

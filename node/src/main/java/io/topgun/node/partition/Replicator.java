@@ -253,7 +253,7 @@ final class Replicator {
         boolean mustCompare = following.isBehindFrontier()
                 || ((isPassed || isForgotten(shipment.frontierMs(), state))
                         && following.mustCompareBehindFrontier(shipment.who()));
-        if (mustCompare || !shipment.isGood()) {
+        if (mustCompare || !shipment.isGood() || Clash.isWithForgotten(shipment, state)) {
             act(following.refused(shipment.who(), state, steadyMs.getAsLong()), state);
             return false;
         }

@@ -10,8 +10,12 @@ import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.partition.SimulatedReplicas.Machine;
 import io.topgun.protocol.CborWriter;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.ObjectValues;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -102,6 +106,41 @@ class ClashTest {
         third.start();
         third.write("k", update(300, 3));
         assertEverywhere(value(200, 2));
+    }
+
+    @Test
+    void shouldLeaveAnObjectAsItIsWhenAReplicaComesBackWithTheForgottenRemovalOfAValue() {
+        start(one, second, third);
+        one.write("k", Histories.removed(100));
+        replicas.settle();
+        third.stop();
+        one.advanceFrontier(150);
+        replicas.settle();
+        one.write("k", object(200, 1));
+        replicas.settle();
+        third.start();
+        assertEverywhere(object(200, 1));
+    }
+
+    @Test
+    void shouldTakeAnObjectWhenItComesRightBehindARemovalThatIsForgottenAtOnce() {
+        PartitionState state = Histories.state();
+        state.apply(Histories.merged("m", "k", value(5, 1)));
+        state.apply(new Event.FrontierAdvanced(100));
+        List<Entry> shipped = List.of(new Entry("m", "k", Histories.removed(50)), new Entry("m", "k", object(200, 1)));
+        state.arrive(shipped, true).changes().forEach(change -> state.apply(Histories.merged(change)));
+        assertEquals(Optional.of(object(200, 1)), state.cell("m", "k"));
+    }
+
+    @Test
+    void shouldKeepALaterObjectWhenAComparisonDropsAnotherEntry() {
+        Sides sides = new Sides();
+        sides.apply(sides.own, Histories.merged("m", "gone", value(100, 1)));
+        sides.apply(sides.own, Histories.merged("m", "k", object(800, 2)));
+        sides.apply(sides.source, Histories.merged("m", "k", value(400, 1)));
+        sides.apply(sides.source, new Event.FrontierAdvanced(300));
+        sides.repair(Repair.Keep.FRESH, Integer.MAX_VALUE, Integer.MAX_VALUE, new Random(1));
+        assertEquals(Map.of("m/k", objectAsValue(800, 2)), Histories.content(sides.own));
     }
 
     @Test
