@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value and an object under one key: an application may well put a text where an object was, and null where one will be. What was set or
- * removed last stays, and as a value, since that wins wherever the two kinds meet ({@link Kinds}).
+ * A value and an object under one key: an application may well put a text where an object was, and null where one will be. The later one
+ * stays, and as a value, since that wins wherever the two kinds meet ({@link Kinds}).
  */
 public final class Clash {
     private Clash() {}
@@ -38,8 +38,8 @@ public final class Clash {
     }
 
     /**
-     * Whether a shipment has a cell of another kind than one here that its sender has forgotten. That has to go first, as it does in a
-     * comparison; a shipment's frontier comes behind its cells.
+     * Whether a shipment has a cell of another kind than one here that its sender has forgotten. That has to go first, but a shipment's
+     * frontier comes behind its cells.
      */
     static boolean isWithForgotten(Replication.Shipment shipment, PartitionState state) {
         return shipment.frontierMs() > state.frontierMs()

@@ -107,6 +107,11 @@ final class Following {
         return isBehindFrontier;
     }
 
+    /** What a comparison is to keep of the replica's own cells. */
+    Repair.Keep keep() {
+        return isBehindFrontier ? Repair.Keep.FRESH : Repair.Keep.ALL;
+    }
+
     /**
      * A sibling's frontier is ahead. What a replica that is not live brings from its disk may have been removed before that: its log says
      * nothing of it, a comparison does.

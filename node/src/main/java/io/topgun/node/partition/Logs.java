@@ -26,7 +26,9 @@ final class Logs {
     }
 
     void reached(LogPosition position) {
-        byStore.putLast(position.storeId(), position);
+        if (position.isKnown()) {
+            byStore.putLast(position.storeId(), position);
+        }
     }
 
     void forget(long storeId) {

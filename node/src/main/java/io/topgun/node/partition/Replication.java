@@ -80,6 +80,11 @@ public sealed interface Replication extends PartitionReplica.Command {
             return entries;
         }
 
+        /** The same without its cells, which are asked for again then. */
+        Shipment onlyFrontier() {
+            return new Shipment(who, from, isGood, from, true, List.of(), frontierMs, state);
+        }
+
         /** The events of the changes that its {@code entries} come to; the position goes with the last one. */
         List<Event> events(List<Entry> entries, List<List<Entry>> changes) {
             List<Event> events = new ArrayList<>(changes.size());

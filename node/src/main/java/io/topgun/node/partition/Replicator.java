@@ -231,9 +231,10 @@ final class Replicator {
         long frontierMs = state.frontierMs();
         for (Replication.Shipment shipment : arrived.values()) {
             if (isTaken(shipment, state)) {
-                reached.add(shipment);
-                frontierMs = Math.max(frontierMs, shipment.frontierMs());
-                cells.addAll(take(shipment, admission));
+                var taken = Clash.isWithForgotten(shipment, state) ? shipment.onlyFrontier() : shipment;
+                reached.add(taken);
+                frontierMs = Math.max(frontierMs, taken.frontierMs());
+                cells.addAll(take(taken, admission));
             }
         }
         arrived.clear();
@@ -253,7 +254,7 @@ final class Replicator {
         boolean mustCompare = following.isBehindFrontier()
                 || ((isPassed || isForgotten(shipment.frontierMs(), state))
                         && following.mustCompareBehindFrontier(shipment.who()));
-        if (mustCompare || !shipment.isGood() || Clash.isWithForgotten(shipment, state)) {
+        if (mustCompare || !shipment.isGood()) {
             act(following.refused(shipment.who(), state, steadyMs.getAsLong()), state);
             return false;
         }
@@ -281,7 +282,7 @@ final class Replicator {
         } else if (isForgotten(changes.frontierMs(), state)) {
             following.mustCompareBehindFrontier(one.with().id());
         }
-        if (one.keep() != keep()) {
+        if (one.keep() != following.keep()) {
             // The frontier is not advanced before that is done: a restart would not know any more that it is to be.
             return new Outcome(List.of(), now -> begin(one.with(), now));
         }
@@ -313,12 +314,8 @@ final class Replicator {
         return frontierMs > Math.max(state.frontierMs() + settings.retention().toMillis(), state.liveMs());
     }
 
-    private Repair.Keep keep() {
-        return following.isBehindFrontier() ? Repair.Keep.FRESH : Repair.Keep.ALL;
-    }
-
     private void begin(Sibling with, PartitionState state) {
-        comparison = Optional.of(new Comparison(with, new Repair(asker, keep()), isTrusted(with.state())));
+        comparison = Optional.of(new Comparison(with, new Repair(asker, following.keep()), isTrusted(with.state())));
         ports.replicas().metrics().compared();
         goOn(comparison.get(), state);
     }

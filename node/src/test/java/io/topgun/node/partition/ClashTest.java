@@ -123,6 +123,22 @@ class ClashTest {
     }
 
     @Test
+    void shouldLoseNoOldRemovalWhenItIsShippedWithSuchAnObject() {
+        start(one, second);
+        one.write("old", value(50, 1));
+        one.write("k", Histories.removed(100));
+        replicas.settle();
+        one.write("new", value(190, 1)); // answers the question that waits: the rest goes in one shipment
+        one.write("old", Histories.removed(120));
+        one.advanceFrontier(150);
+        one.write("k", object(200, 1));
+        replicas.settle();
+        for (Machine machine : List.of(one, second)) {
+            assertEquals(Map.of("m/k", object(200, 1), "m/new", value(190, 1)), Histories.content(machine.state));
+        }
+    }
+
+    @Test
     void shouldTakeAnObjectWhenItComesRightBehindARemovalThatIsForgottenAtOnce() {
         PartitionState state = Histories.state();
         state.apply(Histories.merged("m", "k", value(5, 1)));
