@@ -116,7 +116,10 @@ export interface LiveMap<T> extends Live<T> {
   /** Changes some fields of an object; a field that is `undefined` is removed. Shows nothing until there is an object. */
   update(key: string, fields: { readonly [K in keyof T]?: T[K] | undefined }): Write;
   delete(key: string): Write;
-  /** Keeps an entry that was set with `maxIdleMs` from going idle, or brings it back if it has. Does nothing if there is none. */
+  /**
+   * Keeps an entry that was set with `maxIdleMs` from going idle, or brings it back if it has.
+   * Does nothing if this client has none, so where nothing is kept, as on a server, await `synced` first.
+   */
   touch(key: string): Write;
 }
 

@@ -14,10 +14,8 @@ const TOUCH_AFTER = 0.25;
 /** The handle of a map on its replica. */
 export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
   /** Of which kind the delta must be is known once what this browser kept is loaded. */
-  const change = (key: string, make: DeltaMaker): Write =>
-    replica().status === 'loading' && replica().cell(key) === undefined
-      ? writes.submitWhenLoaded(replica(), key, make)
-      : writes.submit(replica(), key, make);
+  const change = (key: string, make: DeltaMaker, isKnown = !!replica().cell(key)): Write =>
+    isKnown ? writes.submit(replica(), key, make) : writes.submitWhenLoaded(replica(), key, make);
   return live<T, Omit<LiveMap<T>, keyof ReturnType<typeof live>>>(replica, {
     get: (key) => {
       const value = replica().get(key);
@@ -30,10 +28,14 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
         setDelta(value, stamp, lifeFrom(options, stamp), limits, cell),
       ),
     update: (key, fields) =>
-      change(key, (stamp, limits, cell) =>
-        cell?.kind === 'value'
-          ? rewriteDelta(cell, fields, stamp, limits)
-          : updateDelta(fields, stamp, limits),
+      change(
+        key,
+        (stamp, limits, cell) =>
+          cell?.kind === 'value'
+            ? rewriteDelta(cell, fields, stamp, limits)
+            : updateDelta(fields, stamp, limits),
+        // A value is written whole, so all that was written to it before has to be there.
+        replica().cell(key)?.kind === 'fields',
       ),
     delete: (key) =>
       change(key, (stamp, _, cell) =>

@@ -92,10 +92,11 @@ export class OpenMaps {
   /** Lets go of what waited for its writes. */
   releaseSent(): void {
     if (this.#leaving.size === 0) return;
-    const unsent = new Set(Array.from(this.#settings.sender.outbox.all(), ({ map }) => map));
+    const { sender, writes } = this.#settings;
+    const unsent = new Set(Array.from(sender.outbox.all(), ({ map }) => map));
     for (const name of this.#leaving) {
       const replica = this.#replicas.get(name);
-      if (replica !== undefined && unsent.has(replica.map)) continue;
+      if (replica !== undefined && (unsent.has(replica.map) || writes.waitsFor(replica))) continue;
       this.#leaving.delete(name);
       if (replica !== undefined && !replica.isWatched) this.#letGo(replica);
     }
@@ -157,6 +158,7 @@ export class OpenMaps {
     sender.strays.join(siblings);
     for (const sibling of siblings) sibling.rebase(replica);
     subscriptions.add(replica);
+    queueMicrotask(() => this.releaseSent()); // behind the writes that have waited for this
   }
 }
 

@@ -19,8 +19,8 @@ export class Writes {
   readonly #limits: () => Limits;
   readonly #rejected: (write: RejectedWrite) => void;
   #isClosed = false;
-  /** What was written before what this browser has kept was loaded. */
-  readonly #waiting: Set<Promise<unknown>> = new Set();
+  /** What was written before what this browser has kept was loaded, and where. */
+  readonly #waiting: Map<Promise<unknown>, Replica> = new Map();
 
   constructor(
     clock: HybridClock,
@@ -37,7 +37,12 @@ export class Writes {
   /** Takes no more; resolves once all that was taken is written. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.#waiting);
+    await Promise.all(this.#waiting.keys());
+  }
+
+  /** Whether writes wait for it to be loaded. */
+  waitsFor(replica: Replica): boolean {
+    return [...this.#waiting.values()].includes(replica);
   }
 
   /** `by` is what is added to a counter. */
@@ -67,7 +72,7 @@ export class Writes {
       const stamp = { ...made, ms: made.ms + this.#clock.postdatedMs - postdatedMs };
       return this.#write(id, replica, key, stamp, make, 0);
     });
-    this.#waiting.add(written);
+    this.#waiting.set(written, replica);
     return {
       id,
       local: written.then((write) => write.local),

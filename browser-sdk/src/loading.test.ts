@@ -1,0 +1,48 @@
+import { describe, expect, it } from 'vitest';
+import { connect, live, peer } from '../test/support/clients.ts';
+import { until } from '../test/support/until.ts';
+import { Deferred } from './deferred.ts';
+import { MemoryStore } from './memory-store.ts';
+
+/** While it is held no map is loaded to its end, though its entries show. */
+class HeldStore extends MemoryStore {
+  held: Promise<void> | undefined;
+
+  override async writers(): Promise<readonly string[]> {
+    await this.held;
+    return await super.writers();
+  }
+}
+
+describe('what is written to a map while it is loading', () => {
+  it('is made in its order where an object is kept as a value', async () => {
+    const storage = new HeldStore();
+    const before = await live(connect({ storage }));
+    await before.getMap('m').synced;
+    for (const value of [null, { a: 0 }]) await before.getMap('m').set('k', value).server;
+    await before.close();
+    const held = new Deferred<void>();
+    storage.held = held.promise;
+    const map = connect({ storage }).getMap<Record<string, number>>('m');
+    map.update('k', { x: 1 });
+    await until('the entry shows', () => map.has('k'));
+    const last = map.update('k', { y: 2 });
+    held.resolve();
+    await last.local;
+    expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2 });
+  });
+
+  it('meets what the page before had not sent, though the map is released at once', async () => {
+    const storage = new MemoryStore();
+    const before = connect({ storage });
+    before.connection.pause();
+    await before.getORMap('tags').add('k', 'x').local;
+    await before.close();
+    const client = connect({ storage, now: () => Date.now() + 1 });
+    const removal = client.getORMap('tags').remove('k', 'x');
+    client.release('tags');
+    await removal.server;
+    expect(peer.operations).toHaveLength(2);
+    await until('the map is let go of', () => peer.of('UNSUBSCRIBE').length === 1);
+  });
+});
