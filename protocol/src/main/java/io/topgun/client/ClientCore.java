@@ -163,8 +163,17 @@ final class ClientCore implements Connection.Owner {
         });
     }
 
-    /** Opens a map again if it was let go of, with what it showed: a write may depend on that. */
-    void open(Live<?> live) {
+    /** Opens a map again for a write, which may depend on what its key showed: also where that was fetched, or another handle has opened it anew. */
+    void open(Live<?> live, String key) {
+        turns.execute(() -> {
+            Optional<Cell> shown = live.replica.cell(key);
+            open(live);
+            shown.filter(it -> live.replica.isBehind()).ifPresent(it -> receding.showAhead(live.replica, key, it));
+        });
+    }
+
+    /** Opens a map again if it was let go of, with the cells that it had. */
+    private void open(Live<?> live) {
         Replica before = live.replica;
         live.replica = open(before.name(), before.map().name(), before.map().kind(), Optional.of(before));
     }

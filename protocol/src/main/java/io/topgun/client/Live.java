@@ -123,7 +123,7 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
         try {
             checkKey(key);
             if (replica.isReleased()) {
-                client.open(this); // else nobody here would see what is written, nor what it meets
+                client.open(this, key); // else nobody here would see what is written, nor what it meets
             }
             return write.get();
         } catch (ProtocolException e) {

@@ -105,6 +105,17 @@ class ReleaseTest {
     }
 
     @Test
+    void shouldRemoveWhatOneFromBeforeShowsWhenTheMapWasOpenedAnewMeanwhile() {
+        LiveOrMap<Integer> tags = new LiveOrMap<>(client.replica("tags", MapKind.SETS), Integer.class, client);
+        tags.replica.slice(Partitions.of("a")).merge("a", OrCell.add(Stamp.of(1, 0, "w"), new byte[] {1}));
+        client.release("tags");
+        client.replica("tags", MapKind.SETS);
+        assertEquals(List.of(1), tags.get("a"));
+        assertFalse(tags.remove("a", 1).isDone());
+        assertEquals(List.of(), tags.get("a"));
+    }
+
+    @Test
     void shouldAskOnlyForWhatOneFromBeforeHasMissed() {
         Position position = new Position(77, 1, 9);
         map.replica.slice(3).reach(position);
