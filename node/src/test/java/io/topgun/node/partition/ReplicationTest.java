@@ -177,8 +177,13 @@ class ReplicationTest {
                                                                 stamp, Life.FOREVER, new String[] {"f"}, one))))
                         .join();
             }
+            left.write(Level.PERSISTED, List.of(new Op(5, "m", "removed", value(5, 1))))
+                    .join();
+            right.write(Level.PERSISTED, List.of(new Op(5, "m", "removed", FieldsCell.delete(Stamp.of(9, 0, "w")))))
+                    .join();
             cluster.heal();
             cluster.awaitEqual();
+            assertEquals(Histories.removed(9), left.cell("removed"));
             assertEquals(2, ((FieldsCell) left.cell("fields")).size());
             assertEquals(2, ((OrCell) left.cell("set")).tags().size());
             assertEquals(10, ((CounterCell) left.cell("counter")).value());
