@@ -1,12 +1,15 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.OrCell;
 import io.topgun.loadtests.Observation;
 import io.topgun.protocol.Entry;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Position;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Judges what a node at rest tells by what was written before. A cell must lie between the
@@ -102,6 +106,8 @@ final class Checker {
             Optional<Cell> cell = Optional.ofNullable(found.get(place));
             if (isForgetting) {
                 checkShown(place, sent, cell, faults);
+            } else if (place.map().equals(Workload.MIXED)) {
+                checkMixed(place, sent, cell, faults);
             } else {
                 check(place, sent, cell, faults);
             }
@@ -118,6 +124,25 @@ final class Checker {
 
     private static Optional<Cell> shown(Optional<Cell> cell) {
         return cell.flatMap(one -> one.pruned(END_MS));
+    }
+
+    /** The last write stays, though maybe as a value. Only by the millisecond: within one a value may replace a later object. */
+    private void checkMixed(Place place, List<History.Sent> history, Optional<Cell> found, List<String> faults) {
+        long foundMs = found.map(Cell::newestMs).orElse(-1L);
+        Stream<Cell> acknowledged =
+                history.stream().filter(History.Sent::acknowledged).map(History.Sent::delta);
+        Stream.concat(acknowledged, Stream.ofNullable(seen.get(place)))
+                .max(Comparator.comparingLong(Cell::newestMs))
+                .filter(last -> last.newestMs() > foundMs)
+                .ifPresent(last -> faults.add("lost: at " + place + " is " + found + ", expected at least " + last));
+        found.map(Checker::asValue)
+                .filter(cell ->
+                        history.stream().noneMatch(sent -> asValue(sent.delta()).equals(cell)))
+                .ifPresent(cell -> faults.add("invented: at " + place + " is " + cell));
+    }
+
+    private static Cell asValue(Cell cell) {
+        return cell instanceof FieldsCell object && object.hasBase() ? ObjectValues.toValue(object) : cell;
     }
 
     private static Map<Place, Cell> byPlace(List<Entry> entries, List<String> faults) {

@@ -1,6 +1,7 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
 import io.topgun.loadtests.Observation;
 import io.topgun.loadtests.Peer;
@@ -224,7 +225,7 @@ final class Watch {
         List<String> faults = new ArrayList<>();
         told.forEach((key, cell) -> {
             Cell found = now.get(key);
-            if (found == null || !found.merge(cell).equals(found)) {
+            if (found == null || !Kinds.merge(found, cell).equals(found)) {
                 faults.add("backwards: " + key + " in " + slice + " was " + cell + " and reads as " + found);
             }
         });

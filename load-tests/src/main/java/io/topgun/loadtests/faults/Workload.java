@@ -22,25 +22,34 @@ final class Workload {
     static final String FIELDS = "fields";
     static final String TAGS = "tags";
     static final String COUNTERS = "counters";
-    static final List<String> MAPS = List.of(VALUES, FIELDS, TAGS, COUNTERS);
+    /** Whose keys are set and removed now as values and now as objects. */
+    static final String MIXED = "mixed";
+
+    static final List<String> MAPS = List.of(VALUES, FIELDS, TAGS, COUNTERS, MIXED);
     /** Those whose entries can be selected. */
-    static final List<String> OBJECTS = List.of(VALUES, FIELDS);
+    static final List<String> OBJECTS = List.of(VALUES, FIELDS, MIXED);
     /** The field that is true or false, so that entries enter a selection and leave it all the time. */
     static final String FLAG = "a";
 
+    private static final List<String> OF_ONE_KIND = List.of(VALUES, FIELDS, TAGS, COUNTERS);
     private static final int KEYS = 300;
+    private static final int MIXED_KEYS = 60;
+    private static final int MIXED_KEY_EVERY_MS = 500;
     private static final String[] NAMES = {FLAG, "b", "c", "dd", "eee"};
     private static final int TAGS_REMEMBERED = 20;
     private static final byte[] UNDEFINED = new CborWriter().undefined().toByteArray();
 
     private final Random random;
+    private final boolean isMixing;
     private final HybridClock clock;
     private final Map<String, List<Stamp>> addedTags = new HashMap<>();
     private final Map<String, CounterCell> shares = new HashMap<>();
     private long nextId;
     private int nextValue;
 
-    Workload(String writer, Random random) {
+    /** {@code isMixing}: whether it writes to {@link #MIXED}, where some writes are refused for good. */
+    Workload(String writer, Random random, boolean isMixing) {
+        this.isMixing = isMixing;
         this.random = random;
         this.clock = new HybridClock(System::currentTimeMillis, writer);
     }
@@ -49,35 +58,42 @@ final class Workload {
         int count = 1 + random.nextInt(random.nextInt(10) == 0 ? 200 : 10);
         List<Op> ops = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            String map = MAPS.get(random.nextInt(MAPS.size()));
-            String key = key(map);
-            ops.add(new Op(nextId++, map, key, delta(map, key)));
+            String map = isMixing && chance(4) ? MIXED : OF_ONE_KIND.get(random.nextInt(OF_ONE_KIND.size()));
+            Stamp stamp = clock.next();
+            String key = map.equals(MIXED) ? mixedKey(stamp) : key(map, stamp);
+            ops.add(new Op(nextId++, map, key, delta(map, key, stamp)));
         }
         return ops;
     }
 
     /** Some are written for a second and never again: what a client has missed of them no later write mends. */
-    private String key(String map) {
-        return OBJECTS.contains(map) && chance(10)
-                ? "brief/" + Stamp.msOf(clock.last()) / 1_000
-                : "key/" + random.nextInt(KEYS);
+    private String key(String map, Stamp stamp) {
+        return OBJECTS.contains(map) && chance(10) ? "brief/" + stamp.ms() / 1_000 : "key/" + random.nextInt(KEYS);
     }
 
-    private Cell delta(String map, String key) {
-        Stamp stamp = clock.next();
+    /** New ones all the time, as one that has held a value takes no object any more. */
+    private String mixedKey(Stamp stamp) {
+        return "key/" + (stamp.ms() / MIXED_KEY_EVERY_MS - random.nextInt(MIXED_KEYS));
+    }
+
+    private Cell delta(String map, String key, Stamp stamp) {
         return switch (map) {
-            case VALUES -> chance(10) ? ValueCell.remove(stamp) : ValueCell.set(stamp, object(stamp), Life.FOREVER);
-            case FIELDS -> fields(stamp);
+            case VALUES -> valueCell(stamp);
+            case FIELDS -> fields(stamp, chance(30));
+            case MIXED -> chance(25) ? valueCell(stamp) : fields(stamp, true);
             case TAGS -> tags(stamp, key);
             default -> counter(stamp, key);
         };
     }
 
-    private Cell fields(Stamp stamp) {
+    private Cell valueCell(Stamp stamp) {
+        return chance(10) ? ValueCell.remove(stamp) : ValueCell.set(stamp, object(stamp), Life.FOREVER);
+    }
+
+    private Cell fields(Stamp stamp, boolean whole) {
         if (chance(10)) {
             return FieldsCell.delete(stamp);
         }
-        boolean whole = chance(30);
         List<String> names = new ArrayList<>();
         CborWriter values = new CborWriter();
         for (String name : NAMES) {

@@ -1,6 +1,7 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.loadtests.Peer;
+import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Op;
@@ -46,7 +47,7 @@ final class Writer implements Callable<Integer> {
         this.level = level;
         this.load = load;
         this.random = new Random(seed);
-        this.workload = new Workload(name(), random);
+        this.workload = new Workload(name(), random, load.retention().isEmpty());
     }
 
     /** What the writer of a number wants: where there are two nodes or more most want to know their writes on two of them, all if none may be lost. */
@@ -137,16 +138,20 @@ final class Writer implements Callable<Integer> {
                 }
             }
         }
-        if (!again.isEmpty() || !ack.rejections().isEmpty()) {
-            Thread.sleep(random.nextInt(BACK_OFF_MS_MAX));
-        }
         for (Rejection rejection : ack.rejections()) {
             Op op = inFlight(rejection.opId());
+            if (rejection.code() == ErrorCode.KIND_MISMATCH && op.map().equals(Workload.MIXED)) {
+                unacknowledged.remove(op.id()); // sent again as a value it would write over what shows a loss
+                continue;
+            }
             switch (rejection.code()) {
                 case OVERLOADED, NOT_PERSISTED, FUTURE_STAMP -> again.add(op);
                 default -> throw new IllegalStateException("Refused: " + rejection);
             }
             history.refused();
+        }
+        if (!again.isEmpty()) {
+            Thread.sleep(random.nextInt(BACK_OFF_MS_MAX));
         }
         return again;
     }

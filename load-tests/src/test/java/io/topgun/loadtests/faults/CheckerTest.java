@@ -83,6 +83,19 @@ class CheckerTest {
     }
 
     @Test
+    void shouldWantTheLastWriteInEitherFormWhenAKeyTakesValuesAndObjects() {
+        write(true, Workload.MIXED, value(1, "old"));
+        write(true, Workload.MIXED, fields(2, "a", "x"));
+        write(false, Workload.MIXED, fields(3, "a", "refused"));
+        byte[] object = new CborWriter().map(1).text("a").text("x").toByteArray();
+        assertEquals(List.of(), mixed(fields(2, "a", "x")));
+        assertEquals(List.of(), mixed(ValueCell.set(stamp(2), object, Life.FOREVER)));
+        assertFault("lost: at", mixed(value(1, "old")));
+        assertFault("invented: at", mixed(value(2, "old")));
+        assertFault("lost: at", check());
+    }
+
+    @Test
     void shouldFindALostTag() {
         write(true, Workload.TAGS, tag(1, "x"));
         write(true, Workload.TAGS, tag(2, "y"));
@@ -314,6 +327,11 @@ class CheckerTest {
         assertFault("shown: at Place[map=values", forgetful(entry(Workload.VALUES, value(1, "x"))));
         assertFault("shown: at Place[map=tags", forgetful());
         assertFault("invented: nothing", forgetful(entry(Workload.FIELDS, fields(1, "a", "x"))));
+    }
+
+    private List<String> mixed(Cell found) {
+        return new Checker(false)
+                .check(history.copy(), observation(entry(Workload.MIXED, found)), Checker.Stores.RESTARTED);
     }
 
     private List<String> forgetful(Entry... entries) {
