@@ -38,7 +38,11 @@ final class HtmlReport {
     private static void section(StringBuilder html, Results results) {
         html.append("<h2>").append(Svg.escape(results.scenario())).append("</h2>\n");
         paragraph(html, "p", results.about());
-        paragraph(html, "p", results.rounds() + " rounds. Before: " + results.before() + ". After: " + results.after());
+        paragraph(
+                html,
+                "p",
+                results.rounds() + " rounds. Before: " + results.before() + ". After: "
+                        + results.after().since(results.before()));
         table(html, results);
         for (Metric metric : results.columns()) {
             if (!metric.isPercentile()) {

@@ -25,7 +25,7 @@ final class JsonReport {
         json.put("rounds", results.rounds());
         json.put("seconds", results.seconds());
         json.put("before", results.before().toString());
-        json.put("after", results.after().toString());
+        json.put("after", results.after().since(results.before()));
         json.put("entrants", results.entrants());
         json.put("skipped", results.skipped());
         json.put("proofs", results.proofs());

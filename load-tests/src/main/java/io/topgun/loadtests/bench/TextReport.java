@@ -23,7 +23,7 @@ final class TextReport {
                 results.rounds(),
                 results.seconds(),
                 results.before(),
-                results.after());
+                results.after().since(results.before()));
         printTable(out);
         out.println();
         results.entrants().forEach((name, remark) -> out.println(name + ": " + remark));

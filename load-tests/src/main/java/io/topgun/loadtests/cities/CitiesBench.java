@@ -52,14 +52,15 @@ public final class CitiesBench {
         if (!Files.isRegularFile(file)) {
             throw new IOException("Not installed: " + file + " (npm ci in browser-sdk)");
         }
-        out.println("before: " + Machine.now());
+        Machine before = Machine.now();
+        out.println("before: " + before);
         List<Round> all = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
             Round round = round(directory.resolve("round" + i));
             out.println(round);
             all.add(round);
         }
-        out.println("after:  " + Machine.now());
+        out.println("after:  " + Machine.now().since(before));
         print("import, wall, s", all, Round::importSeconds);
         print("heap per entry above its values, bytes", all, Round::heapPerEntry);
         print("values per entry, bytes", all, Round::valueBytes);

@@ -25,7 +25,7 @@ final class CodecReport {
         out.printf(
                 "%ncodec: ns of processor time per operation, median of %d rounds; ratios are of one round, with their range%n",
                 rounds);
-        out.printf("before: %s%nafter:  %s%n", before, Machine.now());
+        out.printf("before: %s%nafter:  %s%n", before, Machine.now().since(before));
         for (int ops : CodecBench.SIZES) {
             out.printf(
                     "%n%-29s%10s%10s%10s  %s%n",

@@ -28,6 +28,7 @@ public final class FaultsRun {
     private final Setup setup;
     private final PrintStream out;
     private final Map<Fault, Line> lines = new EnumMap<>(Fault.class);
+    private final Machine atStart = Machine.now();
     private long writes;
     private long acknowledged;
     private long reads;
@@ -73,7 +74,7 @@ public final class FaultsRun {
 
     /** Runs with data in a directory; true if nothing was found wrong. */
     public boolean run(Path directory, Duration time) throws InterruptedException {
-        out.println("seed " + setup.seed() + ", nodes " + setup.nodes() + ", " + setup.load() + ", " + Machine.now());
+        out.println("seed " + setup.seed() + ", nodes " + setup.nodes() + ", " + setup.load() + ", " + atStart);
         Set<Fault> faults = possible();
         if (faults.isEmpty()) {
             out.println("FAILED: none of the faults can be made here");
@@ -131,15 +132,17 @@ public final class FaultsRun {
             }
             out.print("  " + step);
             out.flush();
+            Machine before = Machine.now();
             Trial.Outcome outcome = trial.step(step);
             lines.put(step.fault(), line(step.fault()).plus(outcome));
             out.printf(
-                    ": silent for %d ms, waited %d and %d ms, equal after %d ms, %,d acknowledged%n",
+                    ": silent for %d ms, waited %d and %d ms, equal after %d ms, %,d acknowledged, %s%n",
                     outcome.silence().toMillis(),
                     outcome.persisted().toMillis(),
                     outcome.replicated().toMillis(),
                     outcome.equal().toMillis(),
-                    trial.history().acknowledgements());
+                    trial.history().acknowledgements(),
+                    Machine.now().stolenSince(before));
             outcome.figures().forEach(figure -> out.println("    " + figure));
             judge(outcome.faults());
         }
@@ -187,7 +190,7 @@ public final class FaultsRun {
         if (!missing.isEmpty()) {
             out.println("not made: " + missing);
         }
-        out.println(verdict() + ", seed " + setup.seed() + ", " + Machine.now());
+        out.println(verdict() + ", seed " + setup.seed() + ", " + Machine.now().since(atStart));
     }
 
     private String verdict() {

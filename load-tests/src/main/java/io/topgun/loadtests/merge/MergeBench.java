@@ -43,7 +43,7 @@ public final class MergeBench {
         }
         out.printf(
                 "%nmerge: processor time, medians of %d rounds; ratios are of one round, with their range%n", rounds);
-        out.printf("before: %s%nafter:  %s%n%n", before, Machine.now());
+        out.printf("before: %s%nafter:  %s%n%n", before, Machine.now().since(before));
         for (String bytes : VALUE_BYTES) {
             double nanos = Medians.of(java, round -> round.getOrDefault(bytes, Double.NaN));
             out.printf(
