@@ -48,7 +48,7 @@ public final class Main {
                    topgun bench cities | codec | merge [--rounds N]
                    topgun faults [--nodes N] [--writers N] [--rate N] [--warm-up N] [--minutes N] [--seed S]
                                  [--faults LIST] [--kills N] [--retention SECONDS] [--churn on] [--stress off]
-                                 [--round-trip MS] [--upgrade-from CHECKOUT]
+                                 [--locks off] [--round-trip MS] [--upgrade-from CHECKOUT]
             scenarios: %s
             """.formatted(String.join(", ", SCENARIOS.keySet()));
 
@@ -135,6 +135,7 @@ public final class Main {
                             "--retention",
                             "--churn",
                             "--stress",
+                            "--locks",
                             "--round-trip",
                             "--upgrade-from");
                 default -> {
@@ -175,6 +176,8 @@ public final class Main {
             if (request.command().equals("faults")) {
                 chosenFaults(request); // wrong names are told before anything is started
                 hasChurn(request);
+                isLeftOn(request, "--stress");
+                isLeftOn(request, "--locks");
                 upgradeFrom(request);
             }
         } catch (IllegalArgumentException e) {
@@ -256,12 +259,12 @@ public final class Main {
         return churn.equals("on");
     }
 
-    private static boolean isStressed(Request request) {
-        String stress = request.flags().getOrDefault("--stress", "on");
-        if (!stress.equals("on") && !stress.equals("off")) {
-            throw new IllegalArgumentException("--stress is on or off");
+    private static boolean isLeftOn(Request request, String flag) {
+        String value = request.flags().getOrDefault(flag, "on");
+        if (!value.equals("on") && !value.equals("off")) {
+            throw new IllegalArgumentException(flag + " is on or off");
         }
-        return stress.equals("on");
+        return value.equals("on");
     }
 
     private static Optional<Path> upgradeFrom(Request request) {
@@ -283,7 +286,8 @@ public final class Main {
                 request.number("--writers", 8),
                 request.number("--rate", 0),
                 retention,
-                isStressed(request),
+                isLeftOn(request, "--stress"),
+                isLeftOn(request, "--locks"),
                 Duration.ofMillis(request.number("--round-trip", 0)),
                 upgradeFrom(request));
         FaultsRun.Setup setup = new FaultsRun.Setup(

@@ -37,7 +37,7 @@ final class Clients implements AutoCloseable {
         if (load.retention().isEmpty()) { // those who watch take a cell that shrinks for a loss
             watch(nodes, random);
         }
-        wantLocks = nodes >= MAJORITY_OF;
+        wantLocks = load.hasLocks() && nodes >= MAJORITY_OF;
         for (int i = 0; wantLocks && i < HOLDERS; i++) {
             begin(new Holder(locking, holds, i, random.nextLong()));
         }

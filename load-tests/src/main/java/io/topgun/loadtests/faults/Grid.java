@@ -130,8 +130,19 @@ final class Grid implements AutoCloseable {
     void awaitWhole() throws IOException, InterruptedException {
         awaitLeaving();
         long end = System.nanoTime() + WHOLE_WITHIN.toNanos();
+        awaitEach(this::isReady, end); // first, as a status of all partitions costs nodes that are being timed
+        awaitEach(this::isWhole, end);
+    }
+
+    /** What a node is asked. */
+    @FunctionalInterface
+    private interface Condition {
+        boolean holdsFor(Victim node) throws InterruptedException;
+    }
+
+    private void awaitEach(Condition condition, long end) throws InterruptedException {
         for (Victim node : nodes) {
-            while (!isWhole(node)) {
+            while (!condition.holdsFor(node)) {
                 if (node.hasFailed() || System.nanoTime() > end) {
                     throw new IllegalStateException(
                             node + (node.hasFailed() ? " ended by itself" : " is not ready after " + WHOLE_WITHIN)

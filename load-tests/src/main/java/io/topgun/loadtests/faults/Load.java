@@ -13,6 +13,7 @@ import java.util.Random;
  * @param retention empty: for longer than any run. Else a cell no longer tells all that it came of, so every write is made to
  *     last: {@link Checker} then knows what must show
  * @param isStressed whether nodes take snapshots and write tables far more often than by default, so that faults fall into these
+ * @param hasLocks whether others take locks all the time, where there are nodes enough
  * @param roundTrip between any two nodes; clients are next to all of them
  * @param upgradeFrom a checkout whose node is built: each node runs that until it is first started again
  */
@@ -21,6 +22,7 @@ public record Load(
         int writesPerSecond,
         Optional<Duration> retention,
         boolean isStressed,
+        boolean hasLocks,
         Duration roundTrip,
         Optional<Path> upgradeFrom) {
     /** So that an hour's history fits the memory and a node is not only busy. */
@@ -34,7 +36,7 @@ public record Load(
 
     /** Nothing is forgotten, and nobody is far. */
     public Load(int writers, int writesPerSecond) {
-        this(writers, writesPerSecond, Optional.empty(), true, Duration.ZERO, Optional.empty());
+        this(writers, writesPerSecond, Optional.empty(), true, true, Duration.ZERO, Optional.empty());
     }
 
     /** How long a writer rests that has written so much: a time whose mean keeps the rate, if answers come at once. */
@@ -50,6 +52,7 @@ public record Load(
         return writers + " writers"
                 + (writesPerSecond == 0 ? "" : ", " + writesPerSecond + " writes a second")
                 + (isStressed ? "" : ", snapshots and tables as by default")
+                + (hasLocks ? "" : ", no locks")
                 + (roundTrip.isPositive() ? ", " + roundTrip.toMillis() + " ms from node to node and back" : "")
                 + upgradeFrom
                         .map(checkout -> ", at first of the build in " + checkout)

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 /** Looks again and again how many replicas the partitions have live. */
 final class Sampler {
     private static final int EVERY_MS = 200;
-    /** While a start is timed: to be asked five times a second makes it a seventh longer. */
+    /** Where the number is only told: to be asked five times a second makes a start a seventh longer. */
     private static final int SELDOM_MS = 3_000;
 
     private final Grid grid;
@@ -16,9 +16,9 @@ final class Sampler {
     private int samples;
     private int least = Integer.MAX_VALUE;
 
-    Sampler(Grid grid, Fault fault) {
+    Sampler(Grid grid, boolean isJudged) {
         this.grid = grid;
-        this.everyMs = fault == Fault.BEHIND ? SELDOM_MS : EVERY_MS;
+        this.everyMs = isJudged ? EVERY_MS : SELDOM_MS;
         this.thread = Thread.ofVirtual().start(this::sample);
     }
 

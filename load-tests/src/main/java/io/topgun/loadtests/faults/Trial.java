@@ -127,7 +127,7 @@ final class Trial implements AutoCloseable {
         if (step.fault() != Fault.KILL || step.moment() == Schedule.Moment.WRITING) {
             Thread.sleep(step.delayMs()); // when the fault comes, not a wait for anything
         }
-        Sampler sampler = new Sampler(grid, step.fault());
+        Sampler sampler = new Sampler(grid, liveMin(step) > 0);
         Map<Victim, Integer> downings = new HashMap<>();
         grid.nodes().forEach(node -> downings.put(node, node.downings()));
         boolean areAllNew = faults.make(step);
