@@ -19,6 +19,9 @@ FROM eclipse-temurin:25-jre
 RUN useradd --system --uid 10001 --home-dir /var/lib/topgun --create-home --shell /usr/sbin/nologin topgun
 COPY --from=node /src/node/target/lib /opt/topgun/lib
 COPY --from=node /src/node/target/topgun-node-*.jar /opt/topgun/lib/
+COPY --chmod=755 deploy/topgun deploy/archive-classes.sh /opt/topgun/bin/
+# For heaps under 32 GB, whatever memory the builder has. An image without it only starts more slowly.
+RUN JDK_JAVA_OPTIONS=-Xmx1g /opt/topgun/bin/topgun archive-classes || true
 COPY --from=page /src/browser-sdk/page/dist /opt/topgun/page
 COPY deploy/topgun.conf /etc/topgun/topgun.conf
 ENV TOPGUN_HTTP_HOST=0.0.0.0
@@ -27,10 +30,5 @@ USER 10001
 WORKDIR /var/lib/topgun
 VOLUME /var/lib/topgun
 EXPOSE 8080
-# RocksDB keeps its caches outside the heap, hence not the whole of the container's memory for Java.
-# G1 by name: with one processor or less than 2 GB Java would take a collector that stops the node for all of a collection.
-ENTRYPOINT ["java", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
-    "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseTransparentHugePages", \
-    "-XX:+UseG1GC", "-XX:+UseCompactObjectHeaders", \
-    "-cp", "/opt/topgun/lib/*", "io.topgun.node.Main"]
+ENTRYPOINT ["/opt/topgun/bin/topgun"]
 CMD ["start", "--config", "/etc/topgun/topgun.conf"]

@@ -62,7 +62,7 @@ public final class NodeProcess implements AutoCloseable {
     private final CompletableFuture<Integer> port = new CompletableFuture<>();
     private final Thread reader;
 
-    private NodeProcess(Process process) {
+    NodeProcess(Process process) {
         this.process = process;
         reader = Thread.ofPlatform().daemon().start(this::read);
     }

@@ -1,0 +1,41 @@
+# shellcheck shell=sh
+# Has a node's classes laid out for its JDK by a first start (class data sharing), so that the next ones are quicker.
+# For the launchers of a checkout and of an installation. Each has a function run_node ARGUMENT..., which becomes the
+# JVM and gives that the flags in the file $archive_flags.
+#
+# Not by -XX:AOTCache: with what its compilers learned a JVM compiles less well for good (JDK-8386852), and before
+# 25.0.4 it goes on running the cached classes when a jar has changed (JDK-8377932).
+
+# Leaves PATH.jsa, and PATH.flags, which java takes as @FILE; no flags if there is no archive: archive_classes PATH [FLAG]
+archive_classes() {
+  archive=$1.jsa
+  rm -f "$archive" "$1.flags"
+  trial=$(mktemp -d)
+  mkfifo "$trial/out"
+  trap 'kill -KILL $! 2>/dev/null; rm -rf "$trial" "$archive"; exit 143' HUP INT TERM # once grep is through
+  flags_with "-XX:ArchiveClassesAtExit=$archive" -XX:TieredStopAtLevel=1 >"$trial/flags" # it lives for seconds
+  (
+    # shellcheck disable=SC2034 # for run_node
+    archive_flags=$trial/flags
+    run_node start --port 0 --data "$trial/data" >"$trial/out" 2>&1
+  ) &
+  { ask_for_lock || true; kill $! 2>/dev/null || true; cat >/dev/null; } <"$trial/out"
+  wait $! || true
+  [ ! -e "$archive" ] || flags_with ${2:+"$2"} "-XX:SharedArchiveFile=$archive" >"$1.flags" || rm -f "$1.flags"
+  trap 'exit 143' HUP INT TERM
+  rm -rf "$trial"
+}
+
+# Reads what a node prints until it is ready, and has it load the classes of HTTP and of locks too, if there is curl.
+ask_for_lock() {
+  ready=$(grep -m 1 'TopGun is ready') \
+    && curl -s -m 10 --noproxy '*' -X PUT "${ready##* at }/locks/trial?owner=trial" >/dev/null 2>&1
+}
+
+# MaxNodeLimit: the optimizing compiler gives up at once what only a start runs, as the making of a class for each of
+# Scala's lambdas, which no archive keeps.
+flags_with() {
+  printf '"%s"\n' "$@" -XX:CompileCommand=quiet \
+    '-XX:CompileCommand=MaxNodeLimit,jdk.internal.classfile.*::*,1' \
+    '-XX:CompileCommand=MaxNodeLimit,com.typesafe.config.*::*,1'
+}
