@@ -51,6 +51,8 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, election(2));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STAND_AGAIN);
         RaftServerConfigKeys.Rpc.setSleepTime(properties, ASK_AGAIN);
+        // A second entry for each request, but by these alone a killed voter knows what was agreed on (adr 16).
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, true);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
