@@ -1,7 +1,6 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.crdt.Cell;
-import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
 import io.topgun.loadtests.Observation;
 import io.topgun.protocol.CellCodec;
@@ -56,7 +55,7 @@ final class Holdings {
         for (Entry entry : entries) {
             cells.computeIfAbsent(
                             new Observation.Slice(entry.map(), Partitions.of(entry.key())), none -> new HashMap<>())
-                    .merge(entry.key(), entry.cell(), Kinds::merge);
+                    .merge(entry.key(), entry.cell(), (state, other) -> Workload.merge(entry.map(), state, other));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.crdt.Cell;
-import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
 import io.topgun.loadtests.Observation;
 import io.topgun.loadtests.Peer;
@@ -225,10 +224,16 @@ final class Watch {
         List<String> faults = new ArrayList<>();
         told.forEach((key, cell) -> {
             Cell found = now.get(key);
-            if (found == null || !Kinds.merge(found, cell).equals(found)) {
+            if (found == null || isLess(slice.map(), found, cell)) {
                 faults.add("backwards: " + key + " in " + slice + " was " + cell + " and reads as " + found);
             }
         });
         return faults;
+    }
+
+    /** By the merge alone any value is more than an object, also an earlier one. */
+    private static boolean isLess(String map, Cell found, Cell told) {
+        return !Workload.merge(map, found, told).equals(found)
+                || (found.kind() != told.kind() && found.newestMs() < told.newestMs());
     }
 }

@@ -4,6 +4,7 @@ import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.HybridClock;
+import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
@@ -33,8 +34,8 @@ final class Workload {
 
     private static final List<String> OF_ONE_KIND = List.of(VALUES, FIELDS, TAGS, COUNTERS);
     private static final int KEYS = 300;
-    private static final int MIXED_KEYS = 60;
-    private static final int MIXED_KEY_EVERY_MS = 500;
+    private static final int MIXED_KEYS = 20;
+    private static final int WRITES_PER_MIXED_KEY = 100;
     private static final String[] NAMES = {FLAG, "b", "c", "dd", "eee"};
     private static final int TAGS_REMEMBERED = 20;
     private static final byte[] UNDEFINED = new CborWriter().undefined().toByteArray();
@@ -54,13 +55,19 @@ final class Workload {
         this.clock = new HybridClock(System::currentTimeMillis, writer);
     }
 
-    List<Op> frame() {
+    /** Fails for two kinds, but where both are written. */
+    static Cell merge(String map, Cell state, Cell other) {
+        return map.equals(MIXED) ? Kinds.merge(state, other) : state.merge(other);
+    }
+
+    /** The next writes, when all writers together have made so many. */
+    List<Op> frame(long written) {
         int count = 1 + random.nextInt(random.nextInt(10) == 0 ? 200 : 10);
         List<Op> ops = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             String map = isMixing && chance(4) ? MIXED : OF_ONE_KIND.get(random.nextInt(OF_ONE_KIND.size()));
             Stamp stamp = clock.next();
-            String key = map.equals(MIXED) ? mixedKey(stamp) : key(map, stamp);
+            String key = map.equals(MIXED) ? mixedKey(written) : key(map, stamp);
             ops.add(new Op(nextId++, map, key, delta(map, key, stamp)));
         }
         return ops;
@@ -71,9 +78,9 @@ final class Workload {
         return OBJECTS.contains(map) && chance(10) ? "brief/" + stamp.ms() / 1_000 : "key/" + random.nextInt(KEYS);
     }
 
-    /** New ones all the time, as one that has held a value takes no object any more. */
-    private String mixedKey(Stamp stamp) {
-        return "key/" + (stamp.ms() / MIXED_KEY_EVERY_MS - random.nextInt(MIXED_KEYS));
+    /** Each gets a few writes at any rate, as one that has held a value takes no object any more. */
+    private String mixedKey(long written) {
+        return "key/" + (written / WRITES_PER_MIXED_KEY - random.nextInt(MIXED_KEYS));
     }
 
     private Cell delta(String map, String key, Stamp stamp) {

@@ -94,7 +94,7 @@ final class Writer implements Callable<Integer> {
         }
         lost = 0; // home again the next time
         while (gate.isOpen()) {
-            frame = !frame.isEmpty() && random.nextInt(20) == 0 ? frame : workload.frame();
+            frame = !frame.isEmpty() && random.nextInt(20) == 0 ? frame : workload.frame(history.writes());
             history.began(name(), level);
             exchange(peer, node, frame);
             history.ended(name());

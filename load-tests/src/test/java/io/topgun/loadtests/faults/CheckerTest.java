@@ -241,6 +241,14 @@ class CheckerTest {
     }
 
     @Test
+    void shouldFindAReadThatGoesBackFromAnObjectToAnEarlierValue() {
+        Observation.Slice slice = new Observation.Slice(Workload.MIXED, Partitions.of(KEY));
+        Map<String, Cell> told = Map.of(KEY, fields(2, "a", "x"));
+        assertEquals(List.of(), Watch.wentBack(slice, told, List.of(entry(Workload.MIXED, value(3, "newer")))));
+        assertFault("backwards:", Watch.wentBack(slice, told, List.of(entry(Workload.MIXED, value(1, "old")))));
+    }
+
+    @Test
     void shouldFindAClientThatHasNotWhatTheNodeHas() {
         Observation now = observation(entry(Workload.VALUES, value(1, "x")));
         Holdings watcher = new Holdings(Holdings.Resume.AT_ONE_STORE);
