@@ -20,8 +20,10 @@ RUN useradd --system --uid 10001 --home-dir /var/lib/topgun --create-home --shel
 COPY --from=node /src/node/target/lib /opt/topgun/lib
 COPY --from=node /src/node/target/topgun-node-*.jar /opt/topgun/lib/
 COPY --chmod=755 deploy/topgun deploy/archive-classes.sh /opt/topgun/bin/
-# For heaps under 32 GB, whatever memory the builder has. An image without it only starts more slowly.
-RUN JDK_JAVA_OPTIONS=-Xmx1g /opt/topgun/bin/topgun archive-classes || true
+# On the JDK's own archive, which a JRE may lack; for heaps under 32 GB, whatever memory the builder has.
+# An image without it only starts more slowly.
+RUN export JDK_JAVA_OPTIONS=-Xmx1g && java -XX:+UseG1GC -XX:+UseCompactObjectHeaders -Xshare:dump \
+    && timeout 600 /opt/topgun/bin/topgun archive-classes || true
 COPY --from=page /src/browser-sdk/page/dist /opt/topgun/page
 COPY deploy/topgun.conf /etc/topgun/topgun.conf
 ENV TOPGUN_HTTP_HOST=0.0.0.0

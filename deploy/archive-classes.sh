@@ -12,24 +12,36 @@ archive_classes() {
   rm -f "$archive" "$1.flags"
   trial=$(mktemp -d)
   mkfifo "$trial/out"
-  trap 'kill -KILL $! 2>/dev/null; rm -rf "$trial" "$archive"; exit 143' HUP INT TERM # once grep is through
+  trap 'kill -KILL ${!-} 2>/dev/null || true; rm -rf "$trial" "$archive"; exit 143' HUP INT TERM
   flags_with "-XX:ArchiveClassesAtExit=$archive" -XX:TieredStopAtLevel=1 >"$trial/flags" # it lives for seconds
   (
     # shellcheck disable=SC2034 # for run_node
     archive_flags=$trial/flags
     run_node start --port 0 --data "$trial/data" >"$trial/out" 2>&1
   ) &
-  { ask_for_lock || true; kill $! 2>/dev/null || true; cat >/dev/null; } <"$trial/out"
+  url=
+  { ask_for_lock || true; kill $! 2>/dev/null || true; cat; } <"$trial/out" >"$trial/log"
   wait $! || true
-  [ ! -e "$archive" ] || flags_with ${2:+"$2"} "-XX:SharedArchiveFile=$archive" >"$1.flags" || rm -f "$1.flags"
+  if [ -n "$url" ] && [ -e "$archive" ]; then
+    flags_with ${2:+"$2"} "-XX:SharedArchiveFile=$archive" >"$1.flags" || rm -f "$1.flags"
+  else
+    rm -f "$archive"
+    { echo 'topgun: no archive of classes was made, so nodes start more slowly:'; head -n 20 "$trial/log"; } >&2
+  fi
   trap 'exit 143' HUP INT TERM
   rm -rf "$trial"
 }
 
-# Reads what a node prints until it is ready, and has it load the classes of HTTP and of locks too, if there is curl.
+# Passes on what a node prints until it is ready, sets url, and has it load the classes of HTTP and of locks too, if there is curl.
 ask_for_lock() {
-  ready=$(grep -m 1 'TopGun is ready') \
-    && curl -s -m 10 --noproxy '*' -X PUT "${ready##* at }/locks/trial?owner=trial" >/dev/null 2>&1
+  while [ -z "$url" ]; do
+    IFS= read -r line || return 1
+    case $line in
+      'TopGun is ready at '*) url=${line##* at } ;;
+      *) printf '%s\n' "$line" ;;
+    esac
+  done
+  curl -s -m 10 --noproxy '*' -X PUT "$url/locks/trial?owner=trial" >/dev/null 2>&1
 }
 
 # MaxNodeLimit: the optimizing compiler gives up at once what only a start runs, as the making of a class for each of
