@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 
 /**
- * A client that writes for as long as the gate is open, over as many connections as it takes, and goes on to the next node
+ * A client that writes for as long as the gate is open, over as many connections as it takes, and goes on to another node
  * when it loses one. What was not acknowledged at the level it wants it sends again, values and fields it may give up; what
  * was, it sometimes sends twice.
  */
@@ -27,6 +28,9 @@ final class Writer implements Callable<Integer> {
     private static final int BACK_OFF_MS_MAX = 200;
     /** Before a node that was not tried yet, as the SDK and the Java client wait. */
     private static final int HOP_MS_MAX = 100;
+
+    /** Of so many writers of a node one is content with {@code PERSISTED}. */
+    private static final int LEVEL_TURNS = 4;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -53,7 +57,8 @@ final class Writer implements Callable<Integer> {
     /** What the writer of a number wants: where there are two nodes or more most want to know their writes on two of them, all if none may be lost. */
     static Level level(int number, int nodes, Load load) {
         // Writers take the nodes in turn: where they are twice as many, each node has some of both kinds.
-        boolean isReplicated = number / nodes % 4 != 1 || load.retention().isPresent();
+        boolean isReplicated =
+                number / nodes % LEVEL_TURNS != 1 || load.retention().isPresent();
         return nodes > 1 && isReplicated ? Level.REPLICATED : Level.PERSISTED;
     }
 
@@ -70,7 +75,7 @@ final class Writer implements Callable<Integer> {
             if (nodes.isEmpty()) {
                 return connections;
             }
-            URI sync = nodes.get().get((number + lost) % nodes.get().size());
+            URI sync = next(nodes.get());
             try (Peer peer = new Peer(sync, name(), PATIENCE)) {
                 connections++;
                 write(peer, sync);
@@ -80,6 +85,15 @@ final class Writer implements Callable<Integer> {
                 Thread.sleep(random.nextInt(lost < nodes.get().size() ? HOP_MS_MAX : BACK_OFF_MS_MAX));
             }
         }
+    }
+
+    /** Its own node, then the others in an order of its own, as the SDK and the Java client take those that they were told. */
+    private URI next(List<URI> nodes) {
+        List<URI> order = new ArrayList<>(nodes);
+        URI own = order.remove(number % nodes.size());
+        Collections.rotate(order, number / nodes.size() / LEVEL_TURNS); // so those of each level spread
+        order.addFirst(own);
+        return order.get(lost % order.size());
     }
 
     private void write(Peer peer, URI node) throws IOException, InterruptedException {
