@@ -6,7 +6,7 @@
 # Not by -XX:AOTCache: with what its compilers learned a JVM compiles less well for good (JDK-8386852), and before
 # 25.0.4 it goes on running the cached classes when a jar has changed (JDK-8377932).
 
-# Leaves PATH.jsa, and PATH.flags, which java takes as @FILE; no flags if there is no archive: archive_classes PATH [FLAG]
+# Leaves PATH.jsa, and PATH.flags, which java takes as @FILE; no flags if there is no archive: archive_classes PATH FLAG
 archive_classes() {
   archive=$1.jsa
   rm -f "$archive" "$1.flags"
@@ -23,7 +23,7 @@ archive_classes() {
   { ask_for_lock || true; kill $! 2>/dev/null || true; cat; } <"$trial/out" >"$trial/log"
   wait $! || true
   if [ -n "$url" ] && [ -e "$archive" ]; then
-    flags_with ${2:+"$2"} "-XX:SharedArchiveFile=$archive" >"$1.flags" || rm -f "$1.flags"
+    flags_with "$2" "-XX:SharedArchiveFile=$archive" >"$1.flags" || rm -f "$1.flags"
   else
     rm -f "$archive"
     { echo 'topgun: no archive of classes was made, so nodes start more slowly:'; head -n 20 "$trial/log"; } >&2
