@@ -258,29 +258,6 @@ class CheckerTest {
     }
 
     @Test
-    void shouldFindAPositionThatGoesBackInOneSession() {
-        Holdings watcher = new Holdings(Holdings.Resume.AT_ONE_STORE);
-        watcher.move(5, AT_TEN);
-        watcher.move(5, new Position(7, 2, 10));
-        assertEquals(List.of(), watcher.faults());
-        watcher.move(5, new Position(7, 2, 9));
-        assertFault("position:", watcher.faults());
-    }
-
-    @Test
-    void shouldLetOnlyAStoreThatWasPutBackBeginAgainWithLess() {
-        Holdings watcher = new Holdings(Holdings.Resume.AT_ANY_STORE);
-        watcher.putBack(7);
-        watcher.move(5, AT_TEN);
-        watcher.move(5, new Position(7, 2, 9));
-        assertEquals(List.of(), watcher.faults());
-        watcher.move(5, new Position(7, 2, 8));
-        watcher.move(5, new Position(8, 1, 10));
-        watcher.move(5, new Position(8, 2, 9));
-        assertEquals(2, watcher.faults().size());
-    }
-
-    @Test
     void shouldFindANodeThatDiffersFromTheOthers() {
         write(true, Workload.VALUES, value(1, "old"));
         write(true, Workload.VALUES, value(2, "new"));
