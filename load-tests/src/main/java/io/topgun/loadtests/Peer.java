@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A client's connection for one thread: greeted, its messages in a queue, its loss an exception. */
 public final class Peer implements AutoCloseable {
     private final BlockingQueue<Optional<Message>> inbox = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private final Duration patience;
     private final WireClient client;
 
@@ -36,11 +38,22 @@ public final class Peer implements AutoCloseable {
             @Override
             public void onClosed(int code, String reason) {
                 inbox.add(Optional.empty());
+                gone.complete(null);
             }
         });
         if (!(receive() instanceof Message.Welcome)) {
             throw new IOException("Not greeted");
         }
+    }
+
+    /** Whether the connection has ended. */
+    public boolean isGone() {
+        return gone.isDone();
+    }
+
+    /** Runs this once the connection has ended. */
+    public void whenGone(Runnable then) {
+        var unused = gone.thenRun(then);
     }
 
     public void send(Message message) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Tells clients where to connect and when to rest: all of them look here between two frames. */
 final class Gate {
@@ -52,14 +53,20 @@ final class Gate {
         return phase == Phase.OPEN;
     }
 
-    /** Waits for a while, or until the gate is no longer open. */
-    synchronized void rest(long ms) throws InterruptedException {
+    /** Waits for a while, or until the gate is no longer open, or a condition holds; whether it is open then. */
+    synchronized boolean rest(long ms, BooleanSupplier isOver) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
         long leftMs = ms;
-        while (phase == Phase.OPEN && leftMs > 0) {
+        while (isOpen() && leftMs > 0 && !isOver.getAsBoolean()) {
             wait(leftMs);
             leftMs = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
         }
+        return isOpen();
+    }
+
+    /** Has those who {@link #rest} look at their condition. */
+    synchronized void wake() {
+        notifyAll();
     }
 
     /** Waits until a client has something to do; the addresses of the nodes, or empty once it is over. */

@@ -95,6 +95,11 @@ final class History {
         waiting.putIfAbsent(client, new Wait(level, System.nanoTime()));
     }
 
+    /** Whether it has got nothing since it {@link #began}, as where it gave up what it had sent. */
+    synchronized boolean waits(String client) {
+        return waiting.containsKey(client);
+    }
+
     /** The client has it. */
     synchronized void ended(String client) {
         Wait wait = waiting.remove(client);

@@ -39,12 +39,15 @@ public record Load(
         this(writers, writesPerSecond, Optional.empty(), true, true, Duration.ZERO, Optional.empty());
     }
 
-    /** How long a writer rests that has written so much: a time whose mean keeps the rate, if answers come at once. */
-    int pauseMs(int written, Random random) {
+    /**
+     * How long a writer rests before a frame: a time whose mean keeps the rate, if answers come at once. It is exponential, so that writers
+     * who begin together, as behind each check, have that rate from the first moment on (a Poisson process).
+     */
+    int pauseMs(Random random) {
         if (writesPerSecond == 0) {
             return random.nextInt(PAUSE_MS_MAX);
         }
-        return (int) (random.nextDouble() * 2_000.0 * writers * written / writesPerSecond);
+        return (int) (random.nextExponential() * 1_000 * writers * Workload.FRAME_OPS_MEAN / writesPerSecond);
     }
 
     @Override

@@ -32,6 +32,9 @@ final class Workload {
     /** The field that is true or false, so that entries enter a selection and leave it all the time. */
     static final String FLAG = "a";
 
+    /** Of {@link #frame}. */
+    static final int FRAME_OPS_MEAN = 15;
+
     private static final List<String> OF_ONE_KIND = List.of(VALUES, FIELDS, TAGS, COUNTERS);
     private static final int KEYS = 300;
     private static final int MIXED_KEYS = 20;

@@ -107,12 +107,13 @@ final class Writer implements Callable<Integer> {
             history.ended(name());
         }
         lost = 0; // home again the next time
-        while (gate.isOpen()) {
+        // Who loses its node writes at once: that is the longest wait, which would else be met by chance only.
+        peer.whenGone(gate::wake);
+        while (gate.rest(history.waits(name()) ? 0 : load.pauseMs(random), peer::isGone)) {
             frame = !frame.isEmpty() && random.nextInt(20) == 0 ? frame : workload.frame(history.writes());
             history.began(name(), level);
             exchange(peer, node, frame);
             history.ended(name());
-            gate.rest(load.pauseMs(frame.size(), random));
         }
     }
 

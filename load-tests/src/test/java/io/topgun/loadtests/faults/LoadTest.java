@@ -12,19 +12,24 @@ class LoadTest {
     private final Random random = new Random(1);
 
     @Test
-    void shouldKeepTheRateOfAllWritersTogether() {
-        Load load = new Load(50, 1_000);
-        double meanMs = IntStream.range(0, 10_000)
-                .map(i -> load.pauseMs(15, random))
-                .average()
-                .orElseThrow();
-        assertEquals(750, meanMs, 20); // 50 writers, 15 writes each in that time
+    void shouldKeepTheRateFromTheFirstSecondOnWhenAllWritersBeginTogether() {
+        Load load = new Load(5_000, 30_000);
+        Workload workload = new Workload("w", random, true);
+        int[] bySecond = new int[4];
+        for (int writer = 0; writer < load.writers(); writer++) {
+            for (int ms = load.pauseMs(random); ms < 1_000 * bySecond.length; ms += load.pauseMs(random)) {
+                bySecond[ms / 1_000] += workload.frame(0).size();
+            }
+        }
+        for (int written : bySecond) {
+            assertEquals(1, written / 30_000.0, 0.15);
+        }
     }
 
     @Test
     void shouldHardlyRestWithoutARate() {
         assertTrue(IntStream.range(0, 1_000)
-                        .map(i -> new Load(50, 0).pauseMs(200, random))
+                        .map(i -> new Load(50, 0).pauseMs(random))
                         .max()
                         .orElseThrow()
                 < 60);
