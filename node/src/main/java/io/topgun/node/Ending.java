@@ -34,12 +34,33 @@ final class Ending {
         new Thread(() -> exitOnceEnded(membership), "exit-once-ended").start();
     }
 
+    /**
+     * From now on the process ends with the calling thread if that fails, and with any that dies of an error, as where no thread is to be had
+     * for a moment. The others would keep it running, and nobody would start it again: without a port, or without elections for locks.
+     */
+    static void watchThreads() {
+        Thread starting = Thread.currentThread();
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            try {
+                System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+                failure.printStackTrace(); // not by the log, which may be what has failed
+            } finally {
+                if (thread.equals(starting) || failure instanceof Error) {
+                    haltWithout(thread.getName());
+                }
+            }
+        });
+    }
+
     /** As if it were killed: to leave in order it would need that part. */
     private static void haltWithout(String part) {
-        System.err.println(
-                "A part of this node has failed (" + part
-                        + "), which is a defect of TopGun: please report the log. Start it again: it keeps what it has and catches up.");
-        Runtime.getRuntime().halt(FAILED);
+        try {
+            System.err.println("A part of this node has failed (" + part
+                    + "). Unless the machine denied it something, that is a defect of TopGun: please report the log."
+                    + " Start it again: it keeps what it has and catches up.");
+        } finally {
+            Runtime.getRuntime().halt(FAILED);
+        }
     }
 
     private static void exitOnceEnded(Membership membership) {

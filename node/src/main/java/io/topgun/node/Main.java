@@ -34,6 +34,9 @@ public final class Main {
                    topgun backup [--url URL] [--all]
             """;
 
+    /** What Java makes of each byte beyond ASCII where no locale is set, as under cron: keys that differ in those would be one. */
+    private static final String UNDECODED = "\uFFFD";
+
     private Main() {}
 
     /** Runs a command; exits with 2 if it is not one. */
@@ -41,6 +44,8 @@ public final class Main {
         LogWithoutContext.choose();
         if (args.length == 0) {
             refuse(USAGE);
+        } else if (Arrays.stream(args).anyMatch(arg -> arg.contains(UNDECODED))) {
+            refuse("An argument has characters that this locale does not: set LC_ALL=C.UTF-8");
         } else {
             switch (args[0]) {
                 case "start" -> start(args);
@@ -65,6 +70,8 @@ public final class Main {
     }
 
     private static void start(String[] args) {
+        Outlet.install();
+        Ending.watchThreads();
         forgetAddressesSoon();
         Map<String, Object> overrides = new HashMap<>();
         Optional<Path> file = Optional.empty();
@@ -106,8 +113,7 @@ public final class Main {
                     out.println(
                             "Nodes join it with --join " + started.membership().address());
                 } else {
-                    // The exit waits for what runs here, as the actor that noticed it.
-                    Thread.ofPlatform().start(() -> refuse(whyNotStarted(failure, settings)));
+                    refuseFromAnotherThread(whyNotStarted(failure, settings));
                 }
             });
         } catch (SettingsException
@@ -145,6 +151,16 @@ public final class Main {
                 ? "Cannot listen on " + settings.httpHost() + ":" + settings.httpPort() + ": " + cause.getMessage()
                         + ". Choose another port with --port, or an address of this machine."
                 : "TopGun did not start: " + (cause instanceof SettingsException ? cause.getMessage() : cause);
+    }
+
+    /** The exit waits for what runs on this one, as an actor. */
+    private static void refuseFromAnotherThread(String why) {
+        System.err.println(why);
+        try {
+            Thread.ofPlatform().start(() -> System.exit(2));
+        } catch (OutOfMemoryError e) { // that there is none may be just why the start has failed
+            Runtime.getRuntime().halt(2);
+        }
     }
 
     private static void refuse(String why) {

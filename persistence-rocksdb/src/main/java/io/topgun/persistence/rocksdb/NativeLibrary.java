@@ -22,6 +22,14 @@ final class NativeLibrary {
         } catch (UnsatisfiedLinkError e) {
             // The data may lie on a file system that runs no code; then it is RocksDB's own way.
         }
-        RocksDB.loadLibrary(); // Finds it loaded, as a rule, and tells the other classes.
+        try {
+            RocksDB.loadLibrary(); // Finds it loaded, as a rule, and tells the other classes.
+        } catch (UnsatisfiedLinkError e) {
+            throw new RocksStoreException(
+                    RocksStoreException.Reason.IO,
+                    "RocksDB's library runs neither from " + dir + " nor from the temporary directory"
+                            + " (where both are mounted noexec, name another in ROCKSDB_SHAREDLIB_DIR)",
+                    e);
+        }
     }
 }

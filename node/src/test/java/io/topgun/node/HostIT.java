@@ -1,0 +1,67 @@
+package io.topgun.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node on a machine that denies it something. */
+class HostIT {
+    private static final int TERMINATED = 128 + 15;
+    /** It would tell of these itself, and wait for a reader. */
+    private static final String SILENT_JVM = "unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; ";
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void shouldGetReadyAndEndWhenNobodyReadsItsLog() throws Exception {
+        String withFullPipe = "mkfifo log && exec 2<>log; timeout 1 yes >&2; exec \"$@\" start --port 0 --data data";
+        try (NodeProcess node = inShell(withFullPipe)) {
+            assertEquals(200, node.get("/health/live").statusCode());
+            node.terminate();
+            assertEquals(TERMINATED, node.exitCode(60));
+        }
+    }
+
+    @Test
+    void shouldRefuseAnArgumentWhenItsCharactersAreLost() throws Exception {
+        try (NodeProcess command = inShell("LC_ALL=C exec \"$@\" import f m --key \"$(printf '\\344')-{id}\"")) {
+            assertEquals(2, command.exitCode(60));
+            assertTrue(command.output().contains("LC_ALL=C.UTF-8"), command.output());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSayInOneSentenceWhenTheLibraryOfTheStoreCannotRun() throws Exception {
+        try (NodeProcess node = NodeProcess.start(dir, "", "-Dos.name=Linux", "-Dos.arch=s390x")) {
+            assertEquals(2, node.exitCode(60), node.output());
+            assertTrue(node.output().contains("ROCKSDB_SHAREDLIB_DIR"), node.output());
+            assertFalse(node.output().contains("\tat "), node.output());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldEndWhenItsStartFailsAsNobodyHasForeseen() throws Exception {
+        try (NodeProcess node = NodeProcess.start(dir, "", "-Dos.name=Plan9")) {
+            assertEquals(4, node.exitCode(60), node.output());
+        }
+    }
+
+    /** Runs a script that has the command as its arguments. */
+    private NodeProcess inShell(String script) throws Exception {
+        List<String> command = NodeProcess.command();
+        command.addAll(0, List.of("sh", "-c", SILENT_JVM + script, "sh"));
+        return new NodeProcess(new ProcessBuilder(command)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .start());
+    }
+}
