@@ -49,9 +49,14 @@ public record ClusterSettings(
             throw new SettingsException("Invalid setting: topgun.cluster.keep-moved is " + keepMoved.toMillis()
                     + " ms, not at least " + KEEP_MOVED_MIN.toMillis() + " ms");
         }
+        if (host.contains("_")) { // a node's address is a URI
+            throw new SettingsException(
+                    "Invalid setting: topgun.cluster.host is " + host + ": take its address, or a name without _");
+        }
         for (String seed : seeds) {
-            if (!seed.matches("\\S+:[0-9]{1,5}")) {
-                throw new SettingsException("Invalid setting: the node to join is " + seed + ", not HOST:PORT");
+            if (!seed.matches("([^\\s:]+|\\[\\S+]):[0-9]{1,5}")) {
+                throw new SettingsException(
+                        "Invalid setting: the node to join is " + seed + ", not HOST:PORT or [IPv6]:PORT");
             }
         }
     }

@@ -3,12 +3,10 @@ package io.topgun.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.topgun.protocol.Limits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +52,7 @@ public record NodeSettings(
         try {
             Config reference = ConfigFactory.parseResources("topgun.conf")
                     .withFallback(ConfigFactory.defaultReferenceUnresolved());
-            Config given = file.map(NodeSettings::parse).orElse(ConfigFactory.empty());
+            Config given = file.map(SettingsFile::parse).orElse(ConfigFactory.empty());
             KnownKeys.check(given, reference.resolve());
             Config config = ConfigFactory.parseMap(overrides, "the command line")
                     .withFallback(given)
@@ -68,16 +66,6 @@ public record NodeSettings(
         } catch (ConfigException | IllegalArgumentException e) {
             throw new SettingsException("Invalid setting: " + e.getMessage());
         }
-    }
-
-    private static Config parse(Path file) {
-        if (!Files.isReadable(file)) {
-            throw new SettingsException("Cannot read the configuration file " + file + ": "
-                    + (Files.exists(file) ? "permission denied" : "there is none"));
-        }
-        // Absolute, or what it includes would be looked for nowhere, and left out without a word.
-        return ConfigFactory.parseFile(
-                file.toAbsolutePath().toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
     }
 
     /**

@@ -125,6 +125,32 @@ class NodeSettingsTest {
         }
     }
 
+    /** By a link to nothing, as root may read any file. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"\"more/own.conf\"", "\"more/own\"", "\"more/through.conf\"", "file(\"DIR/more/own.conf\")"})
+    void shouldRefuseWhatIsIncludedWhenItIsThereAndCannotBeRead(String included) throws IOException {
+        Path more = Files.createDirectory(dir.resolve("more"));
+        Files.writeString(more.resolve("through.conf"), "include \"own.conf\"");
+        String settings = "include " + included.replace("DIR", dir.toString());
+        assertEquals(8080, load(settings).httpPort());
+
+        Path link = Files.createSymbolicLink(more.resolve("own.conf"), dir.resolve("mounted"));
+        assertEquals("Cannot read the configuration file " + link + ": there is none", refusal(settings));
+
+        Files.writeString(dir.resolve("mounted"), "topgun.http.port = 9090");
+        assertEquals(9090, load(settings).httpPort());
+    }
+
+    @Test
+    void shouldRefuseWhatCannotBeTheAddressOfANode() throws IOException {
+        assertTrue(refusal("topgun.cluster.host = grid_1").contains("a name without _"));
+        assertTrue(refusal("topgun.cluster.seeds = [\"::1:7270\"]").contains("[IPv6]:PORT"));
+        assertEquals(
+                List.of("[::1]:7270"),
+                load("topgun.cluster.seeds = [\"[::1]:7270\"]").cluster().seeds());
+    }
+
     @Test
     void shouldRefuseAFileThatIsNotThere() {
         Path missing = dir.resolve("missing.conf");
