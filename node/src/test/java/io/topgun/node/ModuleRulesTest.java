@@ -1,5 +1,8 @@
 package io.topgun.node;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,6 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.netty.util.NetUtil;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -76,8 +80,8 @@ class ModuleRulesTest {
                 .that()
                 .resideOutsideOfPackage("io.topgun.node.gateway..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.netty..")
+                // That one spells addresses, and has no sockets.
+                .dependOnClassesThat(resideInAPackage("io.netty..").and(not(type(NetUtil.class))))
                 .check(OURS);
     }
 

@@ -1,5 +1,6 @@
 package io.topgun.node.cluster;
 
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -40,7 +41,10 @@ final class SeedNames {
                 : Arrays.stream(addresses).map(SeedNames::text).sorted().map(address -> address + port);
     }
 
+    /** A node answers only to its host as it is spelled, so as people and tools do that: RFC 5952, not with each zero as Java. */
     private static String text(InetAddress address) {
-        return address instanceof Inet6Address ? "[" + address.getHostAddress() + "]" : address.getHostAddress();
+        return address instanceof Inet6Address
+                ? "[" + NetUtil.toAddressString(address) + "]"
+                : address.getHostAddress();
     }
 }

@@ -22,7 +22,7 @@ class SeedNamesTest {
             address(10, 0, 0, 2), address(10, 0, 0, 1), address(0xfd, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1)
         };
         assertEquals(
-                List.of("10.0.0.1:7270", "10.0.0.2:7270", "[fd00:0:0:0:0:0:0:1]:7270"),
+                List.of("10.0.0.1:7270", "10.0.0.2:7270", "[fd00::1]:7270"),
                 SeedNames.addresses("nodes:7270", addresses).toList());
     }
 
