@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,18 @@ class LocksIT {
 
     private HttpResponse<String> put(NodeProcess node, String resource) throws IOException, InterruptedException {
         return send(request(node, "PUT", resource));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepItsLogWithItsDataWhenThePathHasAComma() throws Exception {
+        Path data = dir.resolve("a," + dir + "/b"); // so that each half is below the test's own directory
+        try (NodeProcess node = NodeProcess.start(data, "")) {
+            assertEquals(200, put(node, "a?owner=ada").statusCode());
+        }
+        try (Stream<Path> files = Files.walk(data)) {
+            assertTrue(files.anyMatch(file -> file.endsWith("log_inprogress_0")));
+        }
     }
 
     @Test

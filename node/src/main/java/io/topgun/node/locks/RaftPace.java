@@ -1,5 +1,6 @@
 package io.topgun.node.locks;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,9 +43,8 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
 
     /** Of a server that keeps its files in a directory. */
     RaftProperties properties(Path dir) {
-        RaftProperties properties = new RaftProperties();
+        RaftProperties properties = new StoredIn(dir);
         RaftConfigKeys.Rpc.setType(properties, new RaftPost());
-        RaftServerConfigKeys.setStorageDir(properties, List.of(dir.toFile()));
         // A process that was stopped goes on: what it missed the others tell.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, election(1));
@@ -65,5 +65,21 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, snapshotEvery);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 1);
         return properties;
+    }
+
+    /** Ratis keeps its directories as one text: of a path with a comma it would make two, both outside the node's own. */
+    private static final class StoredIn extends RaftProperties {
+        private final Path dir;
+
+        StoredIn(Path dir) {
+            this.dir = dir;
+        }
+
+        @Override
+        public List<File> getFiles(String name, List<File> otherwise) {
+            return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
+                    ? List.of(dir.toFile().getAbsoluteFile())
+                    : super.getFiles(name, otherwise);
+        }
     }
 }
