@@ -51,6 +51,7 @@ import io.topgun.node.settings.SettingsException;
 import io.topgun.node.vitals.Vitals;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.protocol.Level;
+import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,7 +170,7 @@ final class Node {
                 grid(peers, hub),
                 clock,
                 registry);
-        Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), space::look);
+        Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), File::getUsableSpace);
         NodeMetrics.bindLocks(registry, locks);
         vitals.repeat(() -> troubles.look(peers, why -> sendAway(sync, why)), "watch", WATCH_EVERY, blocking());
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());

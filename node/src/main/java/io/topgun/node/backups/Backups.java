@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,16 +41,16 @@ public final class Backups {
     private final Path unfinished;
     private final Consumer<Path> copyStore;
     private final InstantSource clock;
-    private final LongSupplier freeBytes;
+    private final ToLongFunction<File> freeBytes;
     private final Semaphore turn = new Semaphore(1);
 
     /**
      * Those of one node.
      *
      * @param copyStore copies the store to a directory that it makes
-     * @param freeBytes of the disk
+     * @param freeBytes of the disk that a directory is on: that of the backups may be one of their own
      */
-    public Backups(Path dataDir, Consumer<Path> copyStore, InstantSource clock, LongSupplier freeBytes) {
+    public Backups(Path dataDir, Consumer<Path> copyStore, InstantSource clock, ToLongFunction<File> freeBytes) {
         this.store = dataDir.resolve("store");
         this.dir = dataDir.toAbsolutePath().normalize().resolve("backups");
         this.unfinished = dir.resolve("unfinished");
@@ -91,11 +91,12 @@ public final class Backups {
 
     private Optional<String> whyNot() throws IOException {
         try (Stream<Path> kept = Files.list(dir)) {
-            if (kept.count() >= KEPT_MAX) {
+            // Not lost+found, or what else a file system has at its root.
+            if (kept.filter(one -> Files.exists(one.resolve("store"))).count() >= KEPT_MAX) {
                 return Optional.of(KEPT_MAX + " backups are in " + dir + ": move one away first");
             }
         }
-        long free = freeBytes.getAsLong();
+        long free = freeBytes.applyAsLong(dir.toFile());
         long stored = bytes(store.toFile());
         long needed = stored + Math.min(stored, COMPACTION_BYTES_MAX) + SPARE_BYTES;
         return free < needed

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.ConfigFactory;
 import io.topgun.node.settings.NodeSettings;
 import io.topgun.persistence.rocksdb.RocksPersistence;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,13 +40,17 @@ class BackupsTest {
                 ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local", "pekko.loglevel", "OFF"))
                         .withFallback(settings.config()));
         store = RocksPersistence.get(kit.system());
-        backups = new Backups(dir, store::copyTo, Clock.systemUTC(), () -> freeBytes);
+        backups = new Backups(dir, store::copyTo, Clock.systemUTC(), this::freeAt);
     }
 
     @AfterEach
     void close() {
         kit.shutdownTestKit();
         kit.system().getWhenTerminated().toCompletableFuture().join();
+    }
+
+    private long freeAt(File place) {
+        return place.toPath().equals(dir.resolve("backups")) ? freeBytes : 0;
     }
 
     private Path make() {
@@ -64,6 +69,7 @@ class BackupsTest {
 
     @Test
     void shouldRefuseAFourthUntilOneIsTakenAway() throws IOException {
+        Files.createDirectories(dir.resolve("backups/lost+found"));
         List<Path> made = List.of(make(), make(), make());
         assertInstanceOf(Backup.Refused.class, backups.make());
         made.forEach(backup -> assertTrue(Files.exists(backup)));
@@ -91,7 +97,7 @@ class BackupsTest {
                     store.copyTo(copy);
                 },
                 Clock.systemUTC(),
-                () -> freeBytes);
+                this::freeAt);
         make();
         assertEquals(List.of(new Backup.Refused("a backup is being made")), meanwhile);
     }
