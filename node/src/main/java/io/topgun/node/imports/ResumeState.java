@@ -64,6 +64,17 @@ record ResumeState(long baseTime, String writer, String nodeId, long rows) {
         text.setProperty("writer", writer);
         text.setProperty("nodeId", nodeId);
         text.setProperty("rows", Long.toString(rows));
+        try {
+            replace(file, text);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot note how far it has come (" + e
+                            + "): set XDG_STATE_HOME to a directory that can be written",
+                    e);
+        }
+    }
+
+    private static void replace(Path file, Properties text) throws IOException {
         Files.createDirectories(file.getParent());
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try (Writer out = Files.newBufferedWriter(next)) {
