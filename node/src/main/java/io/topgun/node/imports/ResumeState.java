@@ -1,12 +1,12 @@
 package io.topgun.node.imports;
 
 import io.topgun.crdt.Stamp;
+import io.topgun.node.files.WholeFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -64,22 +64,16 @@ record ResumeState(long baseTime, String writer, String nodeId, long rows) {
         text.setProperty("writer", writer);
         text.setProperty("nodeId", nodeId);
         text.setProperty("rows", Long.toString(rows));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        text.store(bytes, "Where a TopGun import goes on");
         try {
-            replace(file, text);
+            Files.createDirectories(file.getParent());
+            WholeFile.replace(file, bytes.toByteArray());
         } catch (IOException e) {
             throw new IOException(
                     "cannot note how far it has come (" + e
                             + "): set XDG_STATE_HOME to a directory that can be written",
                     e);
         }
-    }
-
-    private static void replace(Path file, Properties text) throws IOException {
-        Files.createDirectories(file.getParent());
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        try (Writer out = Files.newBufferedWriter(next)) {
-            text.store(out, "Where a TopGun import goes on");
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }
