@@ -55,6 +55,11 @@
       <groupId>org.msgpack</groupId>
       <artifactId>jackson-dataformat-msgpack</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only the order of the build: the tests start the packaged node as a process. -->
     <dependency>
       <groupId>io.topgun</groupId>

@@ -48,7 +48,7 @@ public final class Main {
                    topgun bench cities | codec | merge [--rounds N]
                    topgun faults [--nodes N] [--writers N] [--rate N] [--warm-up N] [--minutes N] [--seed S]
                                  [--faults LIST] [--kills N] [--retention SECONDS] [--churn on] [--stress off]
-                                 [--locks off] [--round-trip MS] [--upgrade-from CHECKOUT]
+                                 [--locks off] [--round-trip MS] [--upgrade-from CHECKOUT] [--power-loss ext4,xfs,btrfs]
             scenarios: %s
             """.formatted(String.join(", ", SCENARIOS.keySet()));
 
@@ -137,6 +137,7 @@ public final class Main {
                             "--stress",
                             "--locks",
                             "--round-trip",
+                            "--power-loss",
                             "--upgrade-from");
                 default -> {
                     if (!SCENARIOS.keySet().containsAll(words)) {
@@ -174,18 +175,14 @@ public final class Main {
         try {
             request = Request.of(args);
             if (request.command().equals("faults")) {
-                chosenFaults(request); // wrong names are told before anything is started
-                hasChurn(request);
-                isLeftOn(request, "--stress");
-                isLeftOn(request, "--locks");
-                upgradeFrom(request);
+                setup(request); // wrong flags are told before anything is started
             }
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             System.exit(2);
             return;
         }
-        if (request.command().equals("faults") && nodes(request) > 1) {
+        if (request.command().equals("faults")) {
             OptionalInt code = Namespace.run(Main.class, List.of(args), System.out);
             code.ifPresent(System::exit);
         }
@@ -279,6 +276,10 @@ public final class Main {
 
     private static int faults(Request request, Path data) throws IOException, InterruptedException {
         Duration time = Duration.ofMinutes(request.number("--minutes", 60));
+        return new FaultsRun(setup(request), System.out).run(data, time) ? 0 : 1;
+    }
+
+    private static FaultsRun.Setup setup(Request request) {
         long seed = Long.parseLong(request.flags().getOrDefault("--seed", Long.toString(System.nanoTime())));
         Optional<Duration> retention = Optional.ofNullable(request.flags().get("--retention"))
                 .map(seconds -> Duration.ofSeconds(Integer.parseInt(seconds)));
@@ -289,8 +290,9 @@ public final class Main {
                 isLeftOn(request, "--stress"),
                 isLeftOn(request, "--locks"),
                 Duration.ofMillis(request.number("--round-trip", 0)),
-                upgradeFrom(request));
-        FaultsRun.Setup setup = new FaultsRun.Setup(
+                upgradeFrom(request),
+                request.names("--power-loss"));
+        return new FaultsRun.Setup(
                 nodes(request),
                 load,
                 seed,
@@ -298,7 +300,6 @@ public final class Main {
                 request.number("--kills", 4),
                 Duration.ofSeconds(request.number("--warm-up", 0)),
                 hasChurn(request));
-        return new FaultsRun(setup, System.out).run(data, time) ? 0 : 1;
     }
 
     private static void delete(Path directory) throws IOException {

@@ -26,6 +26,11 @@ public final class NodeHttp {
         return ask("POST", sync, path);
     }
 
+    /** The same of a PUT without a body. */
+    public static Optional<String> put(URI sync, String path) throws InterruptedException {
+        return ask("PUT", sync, path);
+    }
+
     private static Optional<String> ask(String method, URI sync, String path) throws InterruptedException {
         URI address = URI.create("http://" + sync.getAuthority() + path);
         try {

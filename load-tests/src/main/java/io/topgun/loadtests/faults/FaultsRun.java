@@ -73,8 +73,15 @@ public final class FaultsRun {
     }
 
     /** Runs with data in a directory; true if nothing was found wrong. */
-    public boolean run(Path directory, Duration time) throws InterruptedException {
+    public boolean run(Path directory, Duration time) throws IOException, InterruptedException {
         out.println("seed " + setup.seed() + ", nodes " + setup.nodes() + ", " + setup.load() + ", " + atStart);
+        for (String fileSystem : setup.load().fileSystems()) {
+            Optional<String> missing = Volume.missing(fileSystem);
+            if (missing.isPresent()) {
+                out.println("FAILED: no power loss can be made here: " + missing.get());
+                return false;
+            }
+        }
         Set<Fault> faults = possible();
         if (faults.isEmpty()) {
             out.println("FAILED: none of the faults can be made here");

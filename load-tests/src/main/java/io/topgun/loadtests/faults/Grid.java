@@ -34,7 +34,7 @@ final class Grid implements AutoCloseable {
     private List<Victim> leaving = List.of();
 
     /** So many nodes, not yet started: the first founds the cluster, the others join it. */
-    Grid(Path directory, int count, Load load) throws IOException {
+    Grid(Path directory, int count, Load load) throws IOException, InterruptedException {
         this.directory = directory;
         this.load = load;
         for (int i = 0; i < count; i++) {
@@ -43,7 +43,7 @@ final class Grid implements AutoCloseable {
     }
 
     /** One more node, not yet started. */
-    Victim add() throws IOException {
+    Victim add() throws IOException, InterruptedException {
         int number = nodes.size() + 1;
         List<String> join = nodes.stream().map(Victim::seed).toList();
         Victim node = new Victim(directory.resolve("node" + number), number, join, load);

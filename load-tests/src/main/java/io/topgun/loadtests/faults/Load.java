@@ -2,6 +2,7 @@ package io.topgun.loadtests.faults;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -16,6 +17,7 @@ import java.util.Random;
  * @param hasLocks whether others take locks all the time, where there are nodes enough
  * @param roundTrip between any two nodes; clients are next to all of them
  * @param upgradeFrom a checkout whose node is built: each node runs that until it is first started again
+ * @param fileSystems kinds of {@link Volume} that the nodes get in turn, so that a kill may take what was not synced; empty: none
  */
 public record Load(
         int writers,
@@ -24,7 +26,8 @@ public record Load(
         boolean isStressed,
         boolean hasLocks,
         Duration roundTrip,
-        Optional<Path> upgradeFrom) {
+        Optional<Path> upgradeFrom,
+        List<String> fileSystems) {
     /** So that an hour's history fits the memory and a node is not only busy. */
     private static final int PAUSE_MS_MAX = 60;
 
@@ -32,11 +35,24 @@ public record Load(
         if (writers < 1 || writesPerSecond < 0) {
             throw new IllegalArgumentException(writers + " writers, " + writesPerSecond + " writes a second");
         }
+        fileSystems = List.copyOf(fileSystems);
     }
 
     /** Nothing is forgotten, and nobody is far. */
     public Load(int writers, int writesPerSecond) {
-        this(writers, writesPerSecond, Optional.empty(), true, true, Duration.ZERO, Optional.empty());
+        this(writers, writesPerSecond, Optional.empty(), true, true, Duration.ZERO, Optional.empty(), List.of());
+    }
+
+    /** The same with these kinds of {@link Volume}. */
+    Load on(List<String> others) {
+        return new Load(writers, writesPerSecond, retention, isStressed, hasLocks, roundTrip, upgradeFrom, others);
+    }
+
+    /** That of the node of a number from 1 on. */
+    Optional<String> fileSystemOf(int number) {
+        return fileSystems.isEmpty()
+                ? Optional.empty()
+                : Optional.of(fileSystems.get((number - 1) % fileSystems.size()));
     }
 
     /**
@@ -57,6 +73,7 @@ public record Load(
                 + (isStressed ? "" : ", snapshots and tables as by default")
                 + (hasLocks ? "" : ", no locks")
                 + (roundTrip.isPositive() ? ", " + roundTrip.toMillis() + " ms from node to node and back" : "")
+                + (fileSystems.isEmpty() ? "" : ", power loss on " + String.join(" and ", fileSystems))
                 + upgradeFrom
                         .map(checkout -> ", at first of the build in " + checkout)
                         .orElse("")

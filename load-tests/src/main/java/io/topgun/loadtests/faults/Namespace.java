@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** The network namespace of a run, so that addresses are free and what is cut is nobody else's. */
+/** The namespaces of a run, so that addresses are free, what is cut is nobody else's, and what is mounted ends with it. */
 public final class Namespace {
     private static final String MARK = "TOPGUN_FAULTS_NAMESPACE";
     private static final List<List<String>> WAYS =
-            List.of(List.of("unshare", "-n"), List.of("unshare", "-r", "-m", "-n"));
+            List.of(List.of("unshare", "-m", "-n"), List.of("unshare", "-r", "-m", "-n"));
 
     private Namespace() {}
 

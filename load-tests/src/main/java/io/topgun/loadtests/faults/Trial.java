@@ -51,7 +51,7 @@ final class Trial implements AutoCloseable {
             Duration equal,
             List<String> figures) {}
 
-    Trial(Path directory, int nodes, Load load, long seed) throws IOException {
+    Trial(Path directory, int nodes, Load load, long seed) throws IOException, InterruptedException {
         isForgetting = load.retention().isPresent();
         checker = new Checker(isForgetting);
         grid = new Grid(directory, nodes, load);

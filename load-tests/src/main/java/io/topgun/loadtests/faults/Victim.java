@@ -50,6 +50,7 @@ final class Victim implements AutoCloseable {
     private final int boundPort;
 
     private final Optional<Distance> distance;
+    private final Optional<Volume> volume;
     private final List<String> join;
     private final Load load;
     private Optional<NodeProcess> process = Optional.empty();
@@ -61,7 +62,7 @@ final class Victim implements AutoCloseable {
     private int downings;
 
     /** The node of a number from 1 on, that joins these members at its start, or nobody. */
-    Victim(Path directory, int number, List<String> join, Load load) throws IOException {
+    Victim(Path directory, int number, List<String> join, Load load) throws IOException, InterruptedException {
         this.number = number;
         this.directory = Files.createDirectories(directory);
         this.clock = new FakeClock(directory);
@@ -71,6 +72,9 @@ final class Victim implements AutoCloseable {
         this.boundPort = isFar ? freePort(clusterPort + 1) : clusterPort;
         this.distance =
                 isFar ? Optional.of(new Distance(at(clusterPort), at(boundPort), load.roundTrip())) : Optional.empty();
+        Optional<String> fileSystem = load.fileSystemOf(number);
+        this.volume =
+                fileSystem.isPresent() ? Optional.of(new Volume(mountPoint(), fileSystem.get())) : Optional.empty();
         this.join = List.copyOf(join);
         this.load = load;
         this.disk = data();
@@ -112,8 +116,12 @@ final class Victim implements AutoCloseable {
         return clock;
     }
 
+    private Path mountPoint() {
+        return directory.resolve("volume");
+    }
+
     Path data() {
-        return directory.resolve("data");
+        return (volume.isPresent() ? mountPoint() : directory).resolve("data");
     }
 
     Path disk() {
@@ -242,6 +250,9 @@ final class Victim implements AutoCloseable {
         mayRun = false;
         process().kill();
         FakeClock.forget(pid());
+        if (volume.isPresent()) {
+            volume.get().behindKill();
+        }
     }
 
     /** Asks it to stop, and does not wait. */
@@ -317,6 +328,9 @@ final class Victim implements AutoCloseable {
         }
         if (distance.isPresent()) {
             distance.get().close();
+        }
+        if (volume.isPresent()) {
+            volume.get().close();
         }
     }
 
