@@ -156,7 +156,7 @@ final class LockMachine extends BaseStateMachine {
         storage.init(raftStorage);
         reinitialize();
         // Before it stands, or waits for good for an entry that is gone.
-        memory.check(raftStorage, getLastAppliedTermIndex().getIndex());
+        memory.recoverLog(raftStorage, getLastAppliedTermIndex().getIndex());
     }
 
     @Override

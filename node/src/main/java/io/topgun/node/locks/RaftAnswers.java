@@ -116,6 +116,7 @@ final class RaftAnswers {
             wokenTerm = NO_TERM;
         }
         memory.keepTerm(request.getLeaderTerm()); // the reply may have the one before
+        memory.keepLog();
         return reply;
     }
 

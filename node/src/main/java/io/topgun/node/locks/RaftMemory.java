@@ -1,11 +1,9 @@
 package io.topgun.node.locks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION;
 import static org.apache.ratis.statemachine.impl.SimpleStateMachineStorage.SNAPSHOT_REGEX;
 
 import io.topgun.node.files.WholeFile;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -13,15 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
@@ -41,6 +36,7 @@ final class RaftMemory {
 
     private final Path dir;
     private final Path ofRatis;
+    private final RaftSegments segments;
     private volatile long term;
     private volatile long applied;
 
@@ -48,6 +44,7 @@ final class RaftMemory {
     RaftMemory(Path dir, UUID group) throws IOException {
         this.dir = Files.createDirectories(dir);
         this.ofRatis = dir.resolve(group.toString());
+        this.segments = new RaftSegments(ofRatis.resolve("current"));
         this.term = read(TERM, isNew() ? 0 : UNKNOWN);
         this.applied = read(APPLIED, UNKNOWN);
     }
@@ -113,22 +110,14 @@ final class RaftMemory {
         return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
     }
 
-    /** Refuses a log that does not go on from its snapshot to all that was applied here. */
-    void check(RaftStorage storage, long snapshotIndex) throws IOException {
-        LongSummaryStatistics behind = new LongSummaryStatistics();
-        for (LogSegmentPath segment : LogSegmentPath.getLogSegmentPaths(storage)) {
-            WholeFile.sync(segment.getPath()); // Ratis takes all that it finds for synced, and acknowledges it
-            File file = segment.getPath().toFile();
-            LogSegment.readSegmentFile(file, segment.getStartEnd(), RaftPace.MESSAGE, EXCEPTION, null, entry -> {
-                if (entry.getIndex() > snapshotIndex) {
-                    behind.accept(entry.getIndex());
-                }
-            });
-        }
-        long endWithoutGap = snapshotIndex + behind.getCount();
-        if (endWithoutGap < Math.max(behind.getMax(), applied)) {
-            throw new IOException(ofRatis + " lacks what was decided: a file is missing, damaged or cut short");
-        }
+    /** Mends the names of the log's files; refuses a log that does not go on from its snapshot to all that was applied here. */
+    void recoverLog(RaftStorage storage, long snapshotIndex) throws IOException {
+        segments.recover(storage, snapshotIndex, applied);
+    }
+
+    /** To be called before a leader hears that entries are here. */
+    void keepLog() throws IOException {
+        segments.keepNames();
     }
 
     /** To be called before anybody hears of what was done in a term; waits for the disk only if that is a new one. */

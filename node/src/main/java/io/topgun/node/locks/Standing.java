@@ -92,6 +92,7 @@ record Standing(UUID id, Set<Long> founders, boolean isNoted, boolean hasDecided
     /** Its log and its vote stay: should the group take this node back, others count on what it has agreed to. */
     void leave(Path dir) throws IOException {
         Files.deleteIfExists(in(dir).resolve(FOUNDERS));
+        WholeFile.sync(in(dir)); // else a power cut could put this node back into it
     }
 
     /** The one that was kept; of two, as where one was being left, the older. */

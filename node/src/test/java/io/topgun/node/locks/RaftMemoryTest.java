@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -23,14 +21,6 @@ import org.junit.jupiter.api.Test;
 
 /** The files of a voter as a full disk, a power cut or a person may leave them: it keeps its word, or has no part. */
 class RaftMemoryTest extends RaftServers {
-    private void remove(long store, String dir, String glob) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(file(store, dir), glob)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
-    }
-
     private void startAgainWithMeta(String left) throws IOException {
         stop(1);
         Files.writeString(file(1, "current/raft-meta"), left);

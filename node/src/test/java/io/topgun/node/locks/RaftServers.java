@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -60,6 +62,14 @@ abstract class RaftServers {
     /** One of those that Ratis keeps. */
     Path file(long store, String name) {
         return disk(store).resolve(GROUP + "/" + GROUP + "/" + name);
+    }
+
+    void remove(long store, String dir, String glob) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(file(store, dir), glob)) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
     }
 
     Raft server(long store) {

@@ -1,0 +1,116 @@
+package io.topgun.node.locks;
+
+import static org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION;
+
+import io.topgun.node.files.WholeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.storage.RaftStorage;
+
+/**
+ * The files of a voter's log. Ratis syncs the one that it begins, but not that it has renamed, cut or deleted those before. Behind a power
+ * cut btrfs has the one without the other, and on that Ratis never starts again.
+ */
+final class RaftSegments {
+    private static final String OPEN = "log_inprogress_";
+
+    private final Path dir;
+    private Set<Path> syncedNames = Set.of();
+
+    /** A file that has entries, by the indexes of its first and its last. */
+    private record Segment(Path file, long first, long last) {
+        long countBehind(long index) {
+            return Math.max(0, last - Math.max(first - 1, index));
+        }
+
+        /** As Ratis does when it begins the next one. */
+        void close() throws IOException {
+            if (String.valueOf(file.getFileName()).startsWith(OPEN)) {
+                Files.move(file, file.resolveSibling("log_" + first + "-" + last));
+            }
+        }
+    }
+
+    RaftSegments(Path dir) {
+        this.dir = dir;
+    }
+
+    /**
+     * Does again what a power cut has undone, before Ratis reads the log. Files that overlap stay, and Ratis refuses them: nothing tells
+     * which is the later one.
+     *
+     * @throws IOException if the log does not go on from its snapshot to all that was applied; nothing is changed then
+     */
+    void recover(RaftStorage storage, long snapshotIndex, long appliedIndex) throws IOException {
+        List<Segment> segments = read(storage);
+        long endWithoutGap = snapshotIndex
+                + segments.stream()
+                        .mapToLong(one -> one.countBehind(snapshotIndex))
+                        .sum();
+        if (endWithoutGap < appliedIndex || segments.stream().anyMatch(one -> one.last() > endWithoutGap)) {
+            throw new IOException(dir + " lacks what was decided: a file is missing, damaged or cut short");
+        }
+        int keptFrom = behindLastGap(segments, snapshotIndex);
+        for (Segment replaced : segments.subList(0, keptFrom)) {
+            Files.delete(replaced.file());
+        }
+        for (int i = keptFrom; i < segments.size() - 1; i++) {
+            if (segments.get(i).last() + 1 == segments.get(i + 1).first()) {
+                segments.get(i).close();
+            }
+        }
+        keepNames();
+    }
+
+    /** Where the log goes on behind a snapshot that was sent in place of the files before; 0 if it is of one piece. */
+    private static int behindLastGap(List<Segment> segments, long snapshotIndex) {
+        int behind = 0;
+        for (int i = 1; i < segments.size() && segments.get(i - 1).last() <= snapshotIndex; i++) {
+            if (segments.get(i - 1).last() + 1 < segments.get(i).first()) {
+                behind = i;
+            }
+        }
+        return behind;
+    }
+
+    private static List<Segment> read(RaftStorage storage) throws IOException {
+        List<Segment> segments = new ArrayList<>();
+        for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
+            Path file = found.getPath();
+            WholeFile.sync(file); // Ratis takes all that it finds for synced, and acknowledges it
+            LongSummaryStatistics indexes = new LongSummaryStatistics();
+            LogSegment.readSegmentFile(
+                    file.toFile(),
+                    found.getStartEnd(),
+                    RaftPace.MESSAGE,
+                    EXCEPTION,
+                    null,
+                    entry -> indexes.accept(entry.getIndex()));
+            if (indexes.getCount() > 0) { // Ratis deletes the others
+                segments.add(new Segment(file, indexes.getMin(), indexes.getMax()));
+            }
+        }
+        return segments;
+    }
+
+    /** To be called before entries are acknowledged, lest those come back that they replace; waits for the disk only if names have changed. */
+    synchronized void keepNames() throws IOException {
+        Set<Path> names;
+        try (Stream<Path> files = Files.list(dir)) {
+            names = files.collect(Collectors.toSet());
+        }
+        if (!names.equals(syncedNames)) {
+            WholeFile.sync(dir);
+            syncedNames = names;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.topgun.node.locks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Test;
+
+/** The files of a log as btrfs leaves them at a power cut: the newest is there, and what was done to those before is undone. */
+class RaftSegmentsTest extends RaftServers {
+    private final List<Long> fences = new ArrayList<>();
+
+    /** Each start begins another file of the log; gives a copy of it. */
+    private Path runAlone() throws IOException {
+        voters = Set.of(1L);
+        start(1);
+        fences.add(acquire("lock" + fences.size(), "ada"));
+        stop(1);
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(file(1, "current"), "log_inprogress_*")) {
+            Path segment = open.iterator().next();
+            return Files.copy(segment, disk(1).resolve(segment.getFileName()));
+        }
+    }
+
+    private void leaveOnly(Path... segments) throws IOException {
+        remove(1, "current", "log_*");
+        for (Path segment : segments) {
+            Files.copy(segment, file(1, "current").resolve(segment.getFileName()));
+        }
+    }
+
+    private void assertAllLocksAreKnown() throws IOException {
+        start(1);
+        for (int i = 0; i < fences.size(); i++) {
+            assertEquals(fences.get(i), acquire("lock" + i, "ada"));
+        }
+    }
+
+    @Test
+    void shouldKnowAllLocksWhenEarlierFilesAreOpenAgain() throws IOException {
+        leaveOnly(runAlone(), runAlone(), runAlone());
+        remove(1, "sm", "*"); // one that is killed takes no snapshot
+        assertAllLocksAreKnown();
+    }
+
+    @Test
+    void shouldKnowAllLocksWhenAFileIsBackThatASnapshotHasReplaced() throws IOException {
+        Path first = runAlone();
+        runAlone();
+        leaveOnly(first, runAlone());
+        assertAllLocksAreKnown();
+    }
+
+    @Test
+    void shouldHaveNoPartAndKeepItsFilesWhenOneIsMissingThatNoSnapshotHasReplaced() throws IOException {
+        Path first = runAlone();
+        runAlone();
+        leaveOnly(first, runAlone());
+        remove(1, "sm", "*");
+        assertThrows(Exception.class, () -> start(1));
+        assertTrue(Files.exists(file(1, "current").resolve(first.getFileName())));
+    }
+
+    @Test
+    void shouldSyncTheNamesOfItsFilesWhenAnotherLeaderBeginsOneAndNotForEachEntry() throws IOException {
+        voters = Set.of(1L, 2L);
+        electionMs = 1_000; // or a busy machine would have another term begin
+        startAll();
+        acquire("a", "ada");
+        long follower = storeOf(leader());
+        assertTrue(syncsNames(follower, () -> {
+            lead(3 - follower);
+            acquire("b", "ada");
+        }));
+        assertFalse(syncsNames(follower, () -> acquire("c", "ada")));
+    }
+
+    private boolean syncsNames(long store, Runnable meanwhile) throws IOException {
+        Path events = disk(store).resolve("syncs.jfr");
+        try (Recording syncs = new Recording()) {
+            syncs.enable("jdk.FileForce").withoutThreshold();
+            syncs.start();
+            meanwhile.run();
+            syncs.dump(events);
+        }
+        String names = file(store, "current").toString();
+        return RecordingFile.readAllEvents(events).stream().anyMatch(sync -> names.equals(sync.getString("path")));
+    }
+}
