@@ -27,8 +27,8 @@ final class DiskSpace implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge("disk.free", "Free where the data is", () -> freeBytes).register(registry);
-        gauge("disk.total", "Size of the disk where the data is", () -> totalBytes)
+        gauge("disk.free", "Free where the store is", () -> freeBytes).register(registry);
+        gauge("disk.total", "Size of the disk where the store is", () -> totalBytes)
                 .register(registry);
     }
 

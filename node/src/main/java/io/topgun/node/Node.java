@@ -124,7 +124,7 @@ final class Node {
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store));
         troubles = new Troubles(store, clock, membership, directory);
-        space = new DiskSpace(settings.dataDir().toFile());
+        space = new DiskSpace(storeDir.toFile());
         if (isAnyPort) {
             port.keep(system.address().getPort().orElseThrow());
         }

@@ -116,7 +116,7 @@ class HttpServerIT {
             metrics = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
         assertTrue(metrics.contains("topgun_store_commit_seconds_count"), metrics);
-        assertTrue(metrics.contains("disk_free_bytes"), metrics);
+        assertTrue(metrics.lines().anyMatch(line -> line.matches("disk_free_bytes.path=\".*/store\".*")), metrics);
         assertEquals(
                 List.of(),
                 metrics.lines().filter(line -> line.matches("# HELP \\S+\\s*")).toList());
