@@ -160,6 +160,11 @@ final class LockMachine extends BaseStateMachine {
     }
 
     @Override
+    public CompletableFuture<Void> truncate(long fromIndex) {
+        return memory.truncation();
+    }
+
+    @Override
     public SimpleStateMachineStorage getStateMachineStorage() {
         return storage;
     }

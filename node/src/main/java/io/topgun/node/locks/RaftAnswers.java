@@ -116,7 +116,6 @@ final class RaftAnswers {
             wokenTerm = NO_TERM;
         }
         memory.keepTerm(request.getLeaderTerm()); // the reply may have the one before
-        memory.keepLog();
         return reply;
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -115,9 +116,9 @@ final class RaftMemory {
         segments.recover(storage, snapshotIndex, applied);
     }
 
-    /** To be called before a leader hears that entries are here. */
-    void keepLog() throws IOException {
-        segments.keepNames();
+    /** As {@link RaftSegments#truncation}. */
+    CompletableFuture<Void> truncation() {
+        return segments.truncation();
     }
 
     /** To be called before anybody hears of what was done in a term; waits for the disk only if that is a new one. */

@@ -9,9 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -24,7 +23,6 @@ final class RaftSegments {
     private static final String OPEN = "log_inprogress_";
 
     private final Path dir;
-    private Set<Path> syncedNames = Set.of();
 
     /** A file that has entries, by the indexes of its first and its last. */
     private record Segment(Path file, long first, long last) {
@@ -45,13 +43,13 @@ final class RaftSegments {
     }
 
     /**
-     * Does again what a power cut has undone, before Ratis reads the log. Files that overlap stay, and Ratis refuses them: nothing tells
-     * which is the later one.
+     * Does again what a power cut has undone, before Ratis reads the log.
      *
-     * @throws IOException if the log does not go on from its snapshot to all that was applied; nothing is changed then
+     * @throws IOException if the log does not go on from its snapshot to all that was applied, or has an entry twice; nothing is changed then
      */
     void recover(RaftStorage storage, long snapshotIndex, long appliedIndex) throws IOException {
         List<Segment> segments = read(storage);
+        refuseOverlap(segments);
         long endWithoutGap = snapshotIndex
                 + segments.stream()
                         .mapToLong(one -> one.countBehind(snapshotIndex))
@@ -68,7 +66,16 @@ final class RaftSegments {
                 segments.get(i).close();
             }
         }
-        keepNames();
+        WholeFile.sync(dir);
+    }
+
+    /** Nothing tells which is the later one, and Ratis would read from both. */
+    private static void refuseOverlap(List<Segment> segments) throws IOException {
+        for (int i = 1; i < segments.size(); i++) {
+            if (segments.get(i - 1).last() >= segments.get(i).first()) {
+                throw new IOException(segments.get(i).file() + " overlaps the file before it");
+            }
+        }
     }
 
     /** Where the log goes on behind a snapshot that was sent in place of the files before; 0 if it is of one piece. */
@@ -102,15 +109,22 @@ final class RaftSegments {
         return segments;
     }
 
-    /** To be called before entries are acknowledged, lest those come back that they replace; waits for the disk only if names have changed. */
-    synchronized void keepNames() throws IOException {
-        Set<Path> names;
-        try (Stream<Path> files = Files.list(dir)) {
-            names = files.collect(Collectors.toSet());
-        }
-        if (!names.equals(syncedNames)) {
-            WholeFile.sync(dir);
-            syncedNames = names;
-        }
+    /**
+     * For Ratis to wait for when it has dropped entries that a leader replaces: no start could tell these from the new ones. It calls {@code
+     * get} between the two, on the thread that writes, and has no other hook there.
+     */
+    CompletableFuture<Void> truncation() {
+        return new CompletableFuture<>() {
+            @Override
+            public Void get() throws InterruptedException, ExecutionException {
+                try {
+                    WholeFile.sync(dir);
+                    complete(null);
+                } catch (IOException e) {
+                    completeExceptionally(e);
+                }
+                return super.get();
+            }
+        };
     }
 }

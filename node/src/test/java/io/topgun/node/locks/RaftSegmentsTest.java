@@ -1,7 +1,7 @@
 package io.topgun.node.locks;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,10 +10,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
 /** The files of a log as btrfs leaves them at a power cut: the newest is there, and what was done to those before is undone. */
@@ -72,20 +77,45 @@ class RaftSegmentsTest extends RaftServers {
     }
 
     @Test
-    void shouldSyncTheNamesOfItsFilesWhenAnotherLeaderBeginsOneAndNotForEachEntry() throws IOException {
-        voters = Set.of(1L, 2L);
-        electionMs = 1_000; // or a busy machine would have another term begin
-        startAll();
-        acquire("a", "ada");
-        long follower = storeOf(leader());
-        assertTrue(syncsNames(follower, () -> {
-            lead(3 - follower);
-            acquire("b", "ada");
-        }));
-        assertFalse(syncsNames(follower, () -> acquire("c", "ada")));
+    void shouldHaveNoPartWhenTwoFilesHaveTheSameEntries() throws IOException {
+        Path first = runAlone();
+        runAlone();
+        leaveOnly(first);
+        Files.copy(first, file(1, "current/log_0-0"));
+        Exception refusal = assertThrows(Exception.class, () -> start(1));
+        assertTrue(refusal.toString().contains("overlaps"), refusal::toString);
     }
 
-    private boolean syncsNames(long store, Runnable meanwhile) throws IOException {
+    @Test
+    void shouldSyncThatEntriesAreDroppedBeforeItWritesThoseThatReplaceThem() throws Exception {
+        electionMs = 500; // it has to lead for a moment without the others
+        startAll();
+        acquire("a", "ada");
+        Raft former = leader();
+        long store = storeOf(former);
+        RaftLog log = former.server().getDivision(RaftGroupId.valueOf(GROUP)).getRaftLog();
+        mute.add(store);
+        deaf.add(store);
+        long unheardFrom = log.getNextIndex();
+        var unused = former.submit(new LockRequest.Acquire("b", "unheard", 300_000, false));
+        await().atMost(PATIENCE).until(() -> log.getFlushIndex() >= unheardFrom && !leads(former));
+        acquire("b", "bob");
+
+        List<Path> synced = syncedWhile(store, () -> {
+            deaf.clear();
+            await().atMost(PATIENCE).until(() -> log.getLastCommittedIndex() >= unheardFrom);
+        });
+
+        Path names = file(store, "current");
+        assertEquals(
+                Optional.of(names),
+                synced.stream()
+                        .filter(path -> path.equals(names) || path.toString().startsWith(names + "/log_"))
+                        .findFirst());
+    }
+
+    /** In their order. */
+    private List<Path> syncedWhile(long store, Runnable meanwhile) throws IOException {
         Path events = disk(store).resolve("syncs.jfr");
         try (Recording syncs = new Recording()) {
             syncs.enable("jdk.FileForce").withoutThreshold();
@@ -93,7 +123,9 @@ class RaftSegmentsTest extends RaftServers {
             meanwhile.run();
             syncs.dump(events);
         }
-        String names = file(store, "current").toString();
-        return RecordingFile.readAllEvents(events).stream().anyMatch(sync -> names.equals(sync.getString("path")));
+        return RecordingFile.readAllEvents(events).stream()
+                .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                .map(sync -> Path.of(String.valueOf(sync.getString("path"))))
+                .toList();
     }
 }
