@@ -2,6 +2,7 @@ package io.topgun.persistence.rocksdb;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -122,11 +123,19 @@ final class RocksStore implements AutoCloseable {
             // gap before the log wherever it is cut off.
             if (stored != null) database.flush();
             synced.reset(database.db().getLatestSequenceNumber());
-            Files.deleteIfExists(restored);
+            if (isRestored) deleteForGood(restored);
             return new RocksStore(opening, lock, synced, database, identity);
         } catch (RocksDBException | RocksStoreException | IOException e) {
             database.close();
             throw e;
+        }
+    }
+
+    /** Or behind a power cut it would be yet another store. */
+    private static void deleteForGood(Path restored) throws IOException {
+        Files.delete(restored);
+        try (FileChannel names = FileChannel.open(restored.resolveSibling("."))) {
+            names.force(true);
         }
     }
 
