@@ -54,7 +54,8 @@ final class DiskFaults {
         Path snapshot = node.data().resolveSibling("snapshot");
         long storeId = grid.storeId(node);
         clients.watchers().forEach(watcher -> watcher.holdings().putBack(storeId));
-        node.whileHalted(() -> copy(node.data(), snapshot));
+        node.whileHalted(() -> Tool.run("cp", "-a", node.data().toString(), snapshot.toString()));
+        sync(snapshot);
         hold(step.holdMs());
         node.kill();
         operator.loseDisk(node);
@@ -189,17 +190,17 @@ final class DiskFaults {
             operator.kill(node);
             disk.relieve();
             Tool.run("rm", "-rf", node.data().toString());
-            copy(node.disk(), node.data());
+            Tool.run("cp", "-a", node.disk().toString(), node.data().toString());
+            sync(node.data());
         } finally {
             disk.unmount();
         }
         operator.start(node, step);
     }
 
-    /** Synced, as the next kill may take the page cache with it. */
-    private static void copy(Path from, Path to) throws InterruptedException {
-        Tool.run("cp", "-a", from.toString(), to.toString());
-        Tool.run("find", to.toString(), "-exec", "sync", "{}", "+");
+    /** A kill may take the page cache with it. */
+    private static void sync(Path copy) throws InterruptedException {
+        Tool.run("find", copy.toString(), "-exec", "sync", "{}", "+");
     }
 
     private static long bytes(Path directory) throws IOException {

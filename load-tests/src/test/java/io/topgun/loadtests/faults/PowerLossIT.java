@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -24,6 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(300)
 final class PowerLossIT {
+    /** So that each of the three turns of a {@link Volume} meets a node that writes. */
+    private static final int KILL_STEPS = 4;
+
     @TempDir
     Path directory;
 
@@ -33,7 +37,7 @@ final class PowerLossIT {
         assumeVolumes(fileSystem);
         try (Trial trial = new Trial(directory, 1, new Load(8, 0).on(List.of(fileSystem)), 1)) {
             trial.start(Duration.ZERO);
-            for (Schedule.Step step : Schedule.steps(new Random(1), List.of(Fault.KILL, Fault.KILL, Fault.KILL), 1)) {
+            for (Schedule.Step step : Schedule.steps(new Random(1), Collections.nCopies(KILL_STEPS, Fault.KILL), 1)) {
                 assertEquals(
                         Optional.empty(), trial.step(step).faults().stream().findFirst(), step::toString);
             }
