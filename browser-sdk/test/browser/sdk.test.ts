@@ -98,6 +98,24 @@ describe('tabs of one browser', () => {
     expect(peer.operations.map((op) => op.key)).toEqual(['a']);
   });
 
+  it('have the browser sync a write before they tell it as kept', async () => {
+    const page = await openPage();
+    const durabilities = await page.evaluateHandle(() => {
+      const completed: string[] = [];
+      const { put } = IDBObjectStore.prototype;
+      IDBObjectStore.prototype.put = function (...args) {
+        const { name, transaction } = this;
+        transaction.addEventListener('complete', () => {
+          if (name === 'outbox') completed.push(transaction.durability);
+        });
+        return put.apply(this, args);
+      };
+      return completed;
+    });
+    await writeOffline(page, 'a');
+    expect(await durabilities.jsonValue()).toEqual(['strict']);
+  });
+
   it('lose nothing that was written while the write before was being stored', async () => {
     const page = await openPage();
     const leaving = page.evaluate(async (url) => {
