@@ -103,6 +103,7 @@ final class Making {
         switch (step.fault()) {
             case KILL -> {
                 operator.kill(node);
+                hold(step.restartAfterMs());
                 if (step.moment() == Schedule.Moment.STARTING) {
                     node.start(node.data(), step.snapshotEvery());
                     Thread.sleep(step.delayMs());

@@ -17,6 +17,9 @@ final class Schedule {
     /** Too short to be taken for dead, and long enough. */
     private static final int[] HOLDS_MS = {2_000, 15_000};
 
+    /** As by the unit in deploy/. */
+    private static final int RESTART_MS = 2_000;
+
     private Schedule() {}
 
     /** When a node is killed. */
@@ -61,12 +64,18 @@ final class Schedule {
             return new Step(other, node, moment, acknowledgements, delayMs, holdMs, snapshotEvery, Churn.NONE);
         }
 
+        /** Behind half of the kills a new JVM takes the processors just when clients change nodes; behind the others it comes later. */
+        int restartAfterMs() {
+            return fault == Fault.KILL && holdMs % 2 == 0 ? RESTART_MS : 0;
+        }
+
         @Override
         public String toString() {
             String when = fault == Fault.KILL ? " " + moment : "";
+            String restart = restartAfterMs() > 0 ? ", restarted " + restartAfterMs() + " ms later" : "";
             String meanwhile = churn == Churn.NONE ? "" : ", another one " + churn;
-            return "%s%s of node %d after %d acknowledgements and %d ms%s"
-                    .formatted(fault, when, node + 1, acknowledgements, delayMs, meanwhile);
+            return "%s%s of node %d after %d acknowledgements and %d ms%s%s"
+                    .formatted(fault, when, node + 1, acknowledgements, delayMs, restart, meanwhile);
         }
     }
 
