@@ -17,6 +17,7 @@ import io.topgun.loadtests.faults.Fault;
 import io.topgun.loadtests.faults.FaultsRun;
 import io.topgun.loadtests.faults.Load;
 import io.topgun.loadtests.faults.Namespace;
+import io.topgun.loadtests.large.LargeScenario;
 import io.topgun.loadtests.memory.MemoryScenario;
 import io.topgun.loadtests.merge.MergeBench;
 import io.topgun.loadtests.peers.HazelcastMember;
@@ -86,6 +87,7 @@ public final class Main {
         scenarios.put("digest", Kind.ofServer(DigestScenario::create));
         scenarios.put("recover", Kind.ofServer(RecoverScenario::create));
         scenarios.put("users", Kind.ofServer(UsersScenario::create));
+        scenarios.put("large-entries", Kind.ofServer(entries -> LargeScenario.create()));
         scenarios.put("cold-sync", Kind.ofClient(ColdSyncScenario::create));
         scenarios.put("local", Kind.ofClient(entries -> LocalScenario.create()));
         scenarios.put("offline-queue", Kind.ofClient(entries -> OfflineScenario.create()));
