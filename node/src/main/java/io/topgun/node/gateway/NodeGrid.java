@@ -69,7 +69,8 @@ public final class NodeGrid implements Grid {
     @Override
     public void submit(int partition, Apply apply) {
         Optional<LocalReplicas.Live> here = ports.replicas().taking(partition, apply);
-        if (here.isPresent() && (ports.takesWrites().getAsBoolean() || isAlone())) {
+        boolean isBest = ports.takesWrites().getAsBoolean() && !ports.replicas().isBetterElsewhere(partition, apply);
+        if (here.isPresent() && (isBest || isAlone())) {
             here.get().inbox().submit(apply);
         } else if (isAlone()) {
             apply.refuse(ErrorCode.OVERLOADED, "the partition has no replica here yet");

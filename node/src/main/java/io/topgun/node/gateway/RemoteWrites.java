@@ -30,7 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Operations for partitions that this node does not hold, on their way to a replica that takes them.
+ * Operations for partitions that this node does not hold, or not all of yet, on their way to a replica that takes them.
  *
  * <p>Who does not answer in time is not waited for: the next replica gets them too, and the first answer counts. That is safe as an
  * operation that is there already has no effect. A node that owes answers and gives none at all has most likely died, so its siblings
@@ -174,8 +174,8 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     /** Hands operations to the next replica; where none is left, to the first again. */
     private void goOn(long tag, InFlight one) {
         one.sentMs = ports.nowMs().getAsLong();
-        Optional<LocalReplicas.Live> here = ports.replicas().taking(one.partition, one.apply);
-        if (here.isPresent() && ports.takesWrites().getAsBoolean() && one.tried.add(view.self())) {
+        Optional<LocalReplicas.Live> here = here(one);
+        if (here.isPresent() && !isBetterAtNext(one)) {
             done(tag, one);
             here.get().inbox().submit(one.apply);
             return;
@@ -203,6 +203,21 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         });
     }
 
+    private Optional<LocalReplicas.Live> here(InFlight one) {
+        return ports.replicas()
+                .taking(one.partition, one.apply)
+                .filter(replica -> ports.takesWrites().getAsBoolean());
+    }
+
+    /** Writes go on where no live replica answers. */
+    private boolean isBetterAtNext(InFlight one) {
+        return ports.replicas().isBetterElsewhere(one.partition, one.apply)
+                && next(one)
+                        .filter(node -> Sources.isLive(view, node, one.partition))
+                        .filter(node -> !laggards.isSpared(mark(node), one.sentMs))
+                        .isPresent();
+    }
+
     /** The best that has not had them; one that lags only if all do, and none whose link would keep them until they are given up. */
     private Optional<NodeId> next(InFlight one) {
         Optional<NodeId> spared = Optional.empty();
@@ -227,7 +242,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             return; // somebody else was faster
         }
         reachedMs.merge(answer.tag() & NODE_MASK, one.sentMs, Math::max);
-        if (isToBeRetried(one, answer.rejections()) && next(one).isPresent()) {
+        if (isToBeRetried(one, answer.rejections()) && hasAnother(one)) {
             goOn(tag, one);
         } else {
             done(tag, one);
@@ -301,9 +316,11 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     private boolean isSilent(InFlight one, long nowMs) {
         long heard =
                 Math.max(one.sentMs, one.to.map(node -> heardMs.get(mark(node))).orElse(0L));
-        return one.sends == 1
-                && nowMs - heard >= settings.submitTimeout().toMillis() / SILENT_PART
-                && next(one).isPresent();
+        return one.sends == 1 && nowMs - heard >= settings.submitTimeout().toMillis() / SILENT_PART && hasAnother(one);
+    }
+
+    private boolean hasAnother(InFlight one) {
+        return next(one).isPresent() || here(one).isPresent();
     }
 
     private void done(long tag, InFlight one) {

@@ -34,7 +34,7 @@ public final class Sources {
     }
 
     /** Whether another node can be reached and its replica of a partition can be read. */
-    static boolean isLive(ClusterView view, NodeId node, int partition) {
+    public static boolean isLive(ClusterView view, NodeId node, int partition) {
         return view.node(node).filter(info -> isLive(view, info, partition)).isPresent();
     }
 

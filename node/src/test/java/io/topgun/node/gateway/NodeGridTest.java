@@ -3,6 +3,9 @@ package io.topgun.node.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Stamp;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
@@ -13,11 +16,13 @@ import io.topgun.node.cluster.Replicas;
 import io.topgun.node.hub.Hub;
 import io.topgun.node.hub.Source;
 import io.topgun.node.partition.Apply;
+import io.topgun.node.partition.CopyingReplica;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.Submission;
 import io.topgun.protocol.Level;
+import io.topgun.protocol.Op;
 import io.topgun.protocol.Position;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,9 +42,10 @@ class NodeGridTest {
             new NodeClock(new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(30)), () -> wallMs, () -> 5);
     private final List<NodeInfo> nodes = new ArrayList<>(List.of(node("self")));
     private final TestInbox<RemoteWrites.Command> writes = TestInbox.create();
+    private final LocalReplicas replicas = new LocalReplicas();
     private final NodeGrid grid = new NodeGrid(new NodeGrid.Ports(
             new GivenDirectory(() -> new ClusterView(nodes.getFirst().id(), nodes)),
-            new LocalReplicas(),
+            replicas,
             Incarnations.UNKNOWN.begin(3, partition -> 5),
             (to, partition, command) -> {},
             TestInbox.<Hub.Command>create().getRef(),
@@ -109,5 +115,24 @@ class NodeGridTest {
         nodes.add(node("other"));
         clock.observe(START + 600_000);
         assertTrue(grid.fault().orElseThrow().contains("behind the newest write"));
+    }
+
+    private Apply submit(Cell delta) {
+        Apply apply =
+                new Apply(List.of(new Op(0, "m", "k", delta)), START, new Submission(1, Level.PERSISTED, done -> {}));
+        grid.submit(PARTITION, apply);
+        return apply;
+    }
+
+    @Test
+    void shouldHandOnlyUpdatesToOthersWhenItsReplicaCopies() {
+        Cell update = FieldsCell.update(Stamp.of(1, 0, "w"), new String[] {"f"}, new byte[] {1});
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        assertEquals(List.of(submit(update)), own.taken(), "while it is alone");
+        nodes.add(node("other"));
+        writes.expectMessage(new RemoteWrites.Send(PARTITION, submit(update)));
+        assertEquals(List.of(submit(FieldsCell.delete(Stamp.of(2, 0, "w")))), own.taken());
+        own.goLive();
+        assertEquals(List.of(submit(update)), own.taken());
     }
 }

@@ -3,6 +3,7 @@ package io.topgun.node.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
@@ -14,6 +15,7 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.partition.Apply;
+import io.topgun.node.partition.CopyingReplica;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.Peers;
@@ -47,11 +49,12 @@ class RemoteWritesTest {
     private final List<Submission> done = new ArrayList<>();
     private final Set<String> away = new HashSet<>();
     private final Map<String, Delay> delays = new HashMap<>();
+    private final LocalReplicas replicas = new LocalReplicas();
     private long nowMs;
 
     private final BehaviorTestKit<RemoteWrites.Command> writes = BehaviorTestKit.create(RemoteWrites.create(
             new GridSettings(Duration.ofMillis(TIMEOUT_MS), 10, Duration.ofSeconds(5)),
-            new RemoteWrites.Ports(new Fixed(), new LocalReplicas(), new Links(), () -> true, () -> nowMs)));
+            new RemoteWrites.Ports(new Fixed(), replicas, new Links(), () -> true, () -> nowMs)));
 
     /** Two others have the partition live, one catches up, one does not have it. */
     private ClusterView view() {
@@ -323,5 +326,41 @@ class RemoteWritesTest {
         answer(sent.getFirst(), Level.PERSISTED);
         send(3);
         assertEquals(2, sent.size());
+    }
+
+    private Apply sendUpdate() {
+        Op op = new Op(0, "m", "k", FieldsCell.update(Stamp.of(1, 0, "w"), new String[] {"f"}, new byte[] {1}));
+        Apply apply = new Apply(List.of(op), 99, new Submission(1, Level.REPLICATED, done::add));
+        writes.run(new RemoteWrites.Send(PARTITION, apply));
+        return apply;
+    }
+
+    @Test
+    void shouldHaveALiveReplicaJudgeAnUpdateWhenTheOwnOneCopies() {
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        sendUpdate();
+        assertEquals(List.of(), own.taken());
+        answer(sent.getFirst(), Level.REPLICATED, new Rejection(0, ErrorCode.KIND_MISMATCH, ""));
+        assertEquals(List.of(ErrorCode.KIND_MISMATCH), codes());
+    }
+
+    @Test
+    void shouldGiveAnUpdateToTheOwnReplicaWhenNoLiveOneAnswers() {
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        Apply first = sendUpdate();
+        tick(TIMEOUT_MS);
+        tick(TIMEOUT_MS);
+        assertEquals(Set.of("live1", "live2"), Set.copyOf(to()));
+        assertEquals(List.of(first), own.taken());
+    }
+
+    @Test
+    void shouldGiveAnUpdateToTheOwnReplicaWhenTheOnlyOtherOneHasStopped() {
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        away.addAll(List.of("live2", "new"));
+        writes.run(new RemoteWrites.Seen(view()));
+        Apply update = sendUpdate();
+        answer(sent.getFirst(), Level.REPLICATED, new Rejection(0, ErrorCode.NOT_PERSISTED, ""));
+        assertEquals(List.of(update), own.taken());
     }
 }
