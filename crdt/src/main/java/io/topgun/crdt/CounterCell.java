@@ -97,22 +97,26 @@ public final class CounterCell implements Cell {
 
     /** What the counter reads as: all that was added less all that was taken, each of them 2^53-1 at most. */
     public long value() {
-        Shares.Sums sums = shares.sums(0, shares.size(), folded);
+        Shares.Sums sums = shares.sums(shares.size(), folded).capped();
         return sums.plus() - sums.minus();
     }
 
+    /** Whether more was added, or taken, than {@link #value} counts. */
+    public boolean isPastSum() {
+        Shares.Sums sums = shares.sums(shares.size(), folded);
+        return Math.max(sums.plus(), sums.minus()) > SUM_MAX;
+    }
+
     @Override
+    @SuppressWarnings("ReferenceEquality") // shares to which nothing is added are the same instance
     public CounterCell merge(Cell other) {
         if (!(other instanceof CounterCell that)) {
             throw new IllegalArgumentException(kind() + " does not merge with " + other.kind());
         }
         int order = compare(folded, that.folded);
         Folded winner = order >= 0 ? folded : that.folded;
-        Shares theirs = that.shares.newerThan(winner);
-        if (order >= 0 && shares.cover(theirs)) {
-            return this;
-        }
-        return new CounterCell(winner, shares.newerThan(winner).merge(theirs));
+        Shares merged = shares.newerThan(winner).merge(that.shares.newerThan(winner));
+        return order >= 0 && merged == shares ? this : new CounterCell(winner, merged);
     }
 
     private static int compare(@Nullable Folded a, @Nullable Folded b) {
@@ -135,7 +139,7 @@ public final class CounterCell implements Cell {
         if (count == 0) {
             return Optional.of(this);
         }
-        Shares.Sums sums = shares.sums(0, count, folded);
+        Shares.Sums sums = shares.sums(count, folded).capped();
         Folded all = new Folded(Stamp.msOf(shares.time(count - 1)), sums.plus(), sums.minus());
         return Optional.of(new CounterCell(all, shares.from(count)));
     }

@@ -16,9 +16,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrCell implements Cell {
     private final OrTag[] tags;
+    // Kept, since each write asks for them, and to walk tens of thousands of tags takes far longer than to copy them.
+    private final int present;
+    private final long valueBytes;
+    /** No earlier frontier takes a tag. */
+    private final long prunedFromMs;
 
-    private OrCell(OrTag[] tags) {
+    private OrCell(OrTag[] tags, int present, long valueBytes, long prunedFromMs) {
         this.tags = tags;
+        this.present = present;
+        this.valueBytes = valueBytes;
+        this.prunedFromMs = prunedFromMs;
+    }
+
+    private static OrCell counted(OrTag... tags) {
+        int present = 0;
+        long valueBytes = 0;
+        long prunedFromMs = Long.MAX_VALUE;
+        for (OrTag tag : tags) {
+            present += tag.present();
+            valueBytes += tag.valueBytes();
+            prunedFromMs = tag.isRemoved() ? Math.min(prunedFromMs, tag.newestMs()) : prunedFromMs;
+        }
+        return new OrCell(tags, present, valueBytes, prunedFromMs);
     }
 
     /** The state with these tags, of which there is at least one, in ascending order of stamps. */
@@ -31,11 +51,11 @@ public final class OrCell implements Cell {
                 throw new IllegalArgumentException("Tags out of order");
             }
         }
-        return new OrCell(tags);
+        return counted(tags);
     }
 
     public static OrCell add(Stamp stamp, byte[] value) {
-        return new OrCell(new OrTag[] {OrTag.live(stamp, value)});
+        return counted(OrTag.live(stamp, value));
     }
 
     /** Removes the tags a writer has seen. */
@@ -58,6 +78,16 @@ public final class OrCell implements Cell {
         return Collections.unmodifiableList(Arrays.asList(tags));
     }
 
+    /** How many tags are not removed. */
+    public int present() {
+        return present;
+    }
+
+    /** Size of the values of these. */
+    public long valueBytes() {
+        return valueBytes;
+    }
+
     /** The values that are there, each once, the oldest first. */
     public List<byte[]> values() {
         Set<ByteBuffer> values = new LinkedHashSet<>();
@@ -72,7 +102,7 @@ public final class OrCell implements Cell {
         OrTag[] some = Arrays.stream(tags)
                 .filter(tag -> tag.value().filter(values).isPresent())
                 .toArray(OrTag[]::new);
-        return some.length == 0 ? Optional.empty() : Optional.of(new OrCell(some));
+        return some.length == 0 ? Optional.empty() : Optional.of(counted(some));
     }
 
     @Override
@@ -81,8 +111,21 @@ public final class OrCell implements Cell {
         if (!(other instanceof OrCell that)) {
             throw new IllegalArgumentException(kind() + " does not merge with " + other.kind());
         }
-        OrTag[] merged = new OrTag[tags.length + that.tags.length];
-        boolean changed = false;
+        int added = 0;
+        boolean isChanged = false;
+        int from = 0;
+        for (OrTag tag : that.tags) {
+            int found = find(tag, from);
+            added += found < 0 ? 1 : 0;
+            isChanged |= found < 0 || tags[found].merge(tag) != tags[found];
+            from = found < 0 ? ~found : found + 1;
+        }
+        return isChanged ? merge(that, new OrTag[tags.length + added]) : this;
+    }
+
+    private OrCell merge(OrCell that, OrTag[] merged) {
+        int presentThen = present;
+        long bytesThen = valueBytes;
         int from = 0;
         int size = 0;
         for (OrTag tag : that.tags) {
@@ -91,15 +134,13 @@ public final class OrCell implements Cell {
             System.arraycopy(tags, from, merged, size, next - from);
             size += next - from;
             OrTag joined = found < 0 ? tag : tags[found].merge(tag);
-            changed |= found < 0 || joined != tags[found];
+            presentThen += joined.present() - (found < 0 ? 0 : tags[found].present());
+            bytesThen += joined.valueBytes() - (found < 0 ? 0 : tags[found].valueBytes());
             merged[size++] = joined;
             from = found < 0 ? next : next + 1;
         }
-        if (!changed) {
-            return this;
-        }
         System.arraycopy(tags, from, merged, size, tags.length - from);
-        return new OrCell(Arrays.copyOf(merged, size + tags.length - from));
+        return new OrCell(merged, presentThen, bytesThen, Math.min(prunedFromMs, that.prunedFromMs));
     }
 
     /** As a binary search: what comes is mostly one tag for tens of thousands, or all of them again. */
@@ -111,25 +152,23 @@ public final class OrCell implements Cell {
 
     @Override
     public boolean isVisible(long nowMs) {
-        for (OrTag tag : tags) {
-            if (!tag.isRemoved()) {
-                return true;
-            }
-        }
-        return false;
+        return present > 0;
     }
 
     @Override
     public long newestMs() {
         long newest = 0;
         for (OrTag tag : tags) {
-            newest = Math.max(newest, Math.max(Stamp.msOf(tag.time()), tag.removedMs()));
+            newest = Math.max(newest, tag.newestMs());
         }
         return newest;
     }
 
     @Override
     public Optional<Cell> pruned(long frontierMs) {
+        if (frontierMs < prunedFromMs) {
+            return Optional.of(this);
+        }
         int count = 0;
         for (OrTag tag : tags) {
             count += tag.isBehind(frontierMs) ? 0 : 1;
@@ -144,12 +183,12 @@ public final class OrCell implements Cell {
                 rest[at++] = tag;
             }
         }
-        return count == 0 ? Optional.empty() : Optional.of(new OrCell(rest));
+        return count == 0 ? Optional.empty() : Optional.of(counted(rest));
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof OrCell that && Arrays.equals(tags, that.tags);
+        return other instanceof OrCell that && present == that.present && Arrays.equals(tags, that.tags);
     }
 
     @Override

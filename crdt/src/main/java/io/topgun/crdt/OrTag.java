@@ -55,9 +55,22 @@ public final class OrTag {
         return removedMs;
     }
 
+    /** What it counts for {@link OrCell#present}. */
+    int present() {
+        return value == null ? 0 : 1;
+    }
+
+    int valueBytes() {
+        return value == null ? 0 : value.length;
+    }
+
+    long newestMs() {
+        return Math.max(Stamp.msOf(time), removedMs);
+    }
+
     /** Whether it is removed and the frontier has passed it. */
     boolean isBehind(long frontierMs) {
-        return value == null && Stamp.msOf(time) <= frontierMs && removedMs <= frontierMs;
+        return value == null && newestMs() <= frontierMs;
     }
 
     @SuppressWarnings("ReferenceEquality") // states that were made of one another share their tags

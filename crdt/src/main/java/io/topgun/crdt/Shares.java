@@ -5,21 +5,46 @@ import org.jspecify.annotations.Nullable;
 
 /** The shares of a {@link CounterCell}, by stamp: what each writer has added up since the stamp. Immutable. */
 public final class Shares {
-    private static final Shares NONE = new Shares(new long[0], new String[0], new long[0], new long[0]);
+    private static final Shares NONE = of(new long[0], new String[0], new long[0], new long[0]);
 
     private final long[] times;
     private final String[] writers;
     private final long[] plus;
     private final long[] minus;
+    /** Kept, since each write asks for them. */
+    private final Sums sums;
 
-    /** Sums of some shares. */
-    record Sums(long plus, long minus) {}
+    /** Sums of some shares. Each stops one past the greatest amount, so that it shows to have passed that. */
+    record Sums(long plus, long minus) {
+        static Sums of(long[] plus, long[] minus, int count) {
+            Sums sums = new Sums(0, 0);
+            for (int i = 0; i < count; i++) {
+                sums = sums.add(plus[i], minus[i]);
+            }
+            return sums;
+        }
+
+        Sums add(long up, long down) {
+            return new Sums(
+                    Math.min(CounterCell.SUM_MAX + 1, plus + up), Math.min(CounterCell.SUM_MAX + 1, minus + down));
+        }
+
+        /** As they are read and stored. */
+        Sums capped() {
+            return new Sums(Math.min(CounterCell.SUM_MAX, plus), Math.min(CounterCell.SUM_MAX, minus));
+        }
+    }
 
     private Shares(long[] times, String[] writers, long[] plus, long[] minus) {
+        this(times, writers, plus, minus, Sums.of(plus, minus, times.length));
+    }
+
+    private Shares(long[] times, String[] writers, long[] plus, long[] minus, Sums sums) {
         this.times = times;
         this.writers = writers;
         this.plus = plus;
         this.minus = minus;
+        this.sums = sums;
     }
 
     public static Shares none() {
@@ -72,30 +97,32 @@ public final class Shares {
         return Stamp.compare(times[i], writers[i], time, writer);
     }
 
-    /** Index of the first share whose stamp is not less. */
-    private int lowerBound(int from, long time, String writer) {
+    /** As a binary search: what comes is mostly one share for very many, or all of them again. */
+    private int find(int from, long time, String writer) {
         int low = from;
         int high = times.length;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (compare(middle, time, writer) < 0) {
+        for (int middle = from; low < high; middle = (low + high) >>> 1) {
+            int order = compare(middle, time, writer);
+            if (order == 0) {
+                return middle;
+            }
+            if (order < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
-        return low;
+        return ~low;
     }
 
     /** Whether there is a share of this stamp. */
     public boolean contains(long time, String writer) {
-        int at = lowerBound(0, time, writer);
-        return at < times.length && compare(at, time, writer) == 0;
+        return find(0, time, writer) >= 0;
     }
 
     /** Number of shares whose {@code ms} is not greater. */
     int countUpTo(long ms) {
-        return ms < 0 ? 0 : ms >= Stamp.MS_MAX ? times.length : lowerBound(0, (ms + 1) << 16, "");
+        return ms < 0 ? 0 : ms >= Stamp.MS_MAX ? times.length : ~find(0, (ms + 1) << 16, ""); // no writer is empty
     }
 
     Shares newerThan(CounterCell.@Nullable Folded folded) {
@@ -116,93 +143,82 @@ public final class Shares {
                         Arrays.copyOfRange(minus, start, end));
     }
 
-    Sums sums(int from, int to, CounterCell.@Nullable Folded folded) {
-        long up = folded == null ? 0 : folded.plus();
-        long down = folded == null ? 0 : folded.minus();
-        for (int i = from; i < to; i++) {
-            up = CounterCell.sum(up, plus[i]);
-            down = CounterCell.sum(down, minus[i]);
-        }
-        return new Sums(up, down);
+    /** Of the first so many and a folded part. */
+    Sums sums(int count, CounterCell.@Nullable Folded folded) {
+        Sums some = count == times.length ? sums : Sums.of(plus, minus, count);
+        return folded == null ? some : some.add(folded.plus(), folded.minus());
     }
 
-    /** Whether merging the others would change nothing. */
-    boolean cover(Shares others) {
-        int at = 0;
-        for (int j = 0; j < others.times.length; j++) {
-            at = lowerBound(at, others.times[j], others.writers[j]);
-            if (at == times.length
-                    || compare(at, others.times[j], others.writers[j]) != 0
-                    || plus[at] < others.plus[j]
-                    || minus[at] < others.minus[j]) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Few against many is the usual case, so the runs between the others are copied as wholes. */
+    /** The same instance if the others add nothing. What does not change is shared: who counts again has one column copied. */
     Shares merge(Shares others) {
-        Merging merging = new Merging(times.length + others.times.length);
-        int at = 0;
-        for (int j = 0; j < others.times.length; j++) {
-            int next = lowerBound(at, others.times[j], others.writers[j]);
-            merging.take(this, at, next);
-            at = next;
-            merging.take(others, j, j + 1);
-            if (at < times.length && compare(at, others.times[j], others.writers[j]) == 0) {
-                merging.raise(plus[at], minus[at]);
-                at++;
-            }
+        int[] places = new int[others.size()];
+        int added = 0;
+        for (int j = 0, from = 0; j < places.length; j++) {
+            places[j] = find(from, others.times[j], others.writers[j]);
+            added += places[j] < 0 ? 1 : 0;
+            from = places[j] < 0 ? ~places[j] : places[j] + 1;
         }
-        merging.take(this, at, times.length);
-        return merging.result();
+        Shares raised = raised(others, places);
+        return added == 0 ? raised : raised.with(others, places, size() + added);
     }
 
-    /** Shares that are being put together. */
-    private static final class Merging {
-        private final long[] times;
-        private final String[] writers;
-        private final long[] plus;
-        private final long[] minus;
-        private int count;
-
-        Merging(int most) {
-            times = new long[most];
-            writers = new String[most];
-            plus = new long[most];
-            minus = new long[most];
+    /** With the greater amounts of the shares that others have too, at these places. */
+    @SuppressWarnings("ReferenceEquality") // a column is copied only to be changed
+    private Shares raised(Shares others, int[] places) {
+        long[] up = raised(plus, others.plus, places);
+        long[] down = raised(minus, others.minus, places);
+        Sums all = sums;
+        for (int at : places) {
+            all = at < 0 ? all : all.add(up[at] - plus[at], down[at] - minus[at]);
         }
+        return up == plus && down == minus ? this : new Shares(times, writers, up, down, all);
+    }
 
-        void take(Shares from, int start, int end) {
-            int length = end - start;
-            System.arraycopy(from.times, start, times, count, length);
-            System.arraycopy(from.writers, start, writers, count, length);
-            System.arraycopy(from.plus, start, plus, count, length);
-            System.arraycopy(from.minus, start, minus, count, length);
-            count += length;
+    @SuppressWarnings("ReferenceEquality")
+    private static long[] raised(long[] own, long[] others, int[] places) {
+        long[] amounts = own;
+        for (int j = 0; j < places.length; j++) {
+            if (places[j] >= 0 && own[places[j]] < others[j]) {
+                amounts = amounts == own ? own.clone() : amounts;
+                amounts[places[j]] = others[j];
+            }
         }
+        return amounts;
+    }
 
-        /** The last share is at least this. */
-        void raise(long up, long down) {
-            plus[count - 1] = Math.max(plus[count - 1], up);
-            minus[count - 1] = Math.max(minus[count - 1], down);
+    /** With those of the others that were not found; the runs between them are copied as wholes. */
+    private Shares with(Shares others, int[] places, int size) {
+        Sums all = sums;
+        for (int j = 0; j < places.length; j++) {
+            all = places[j] < 0 ? all.add(others.plus[j], others.minus[j]) : all;
         }
+        Shares merged = new Shares(new long[size], new String[size], new long[size], new long[size], all);
+        int from = 0;
+        int at = 0;
+        for (int j = 0; j < places.length; j++) {
+            if (places[j] < 0) {
+                at = merged.fill(at, this, from, ~places[j]);
+                at = merged.fill(at, others, j, j + 1);
+                from = ~places[j];
+            }
+        }
+        merged.fill(at, this, from, size());
+        return merged;
+    }
 
-        Shares result() {
-            return count == times.length
-                    ? new Shares(times, writers, plus, minus)
-                    : new Shares(
-                            Arrays.copyOf(times, count),
-                            Arrays.copyOf(writers, count),
-                            Arrays.copyOf(plus, count),
-                            Arrays.copyOf(minus, count));
-        }
+    /** Of one that nobody has yet; gives the index behind what was filled. */
+    private int fill(int at, Shares source, int from, int to) {
+        System.arraycopy(source.times, from, times, at, to - from);
+        System.arraycopy(source.writers, from, writers, at, to - from);
+        System.arraycopy(source.plus, from, plus, at, to - from);
+        System.arraycopy(source.minus, from, minus, at, to - from);
+        return at + to - from;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Shares that
+                && sums.equals(that.sums)
                 && Arrays.equals(times, that.times)
                 && Arrays.equals(writers, that.writers)
                 && Arrays.equals(plus, that.plus)

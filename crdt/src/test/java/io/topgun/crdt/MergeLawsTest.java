@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
@@ -38,6 +39,34 @@ class MergeLawsTest {
     @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
     void deltasEqualStateInAnyOrderAndNumber(@ForAll("histories") List<Cell> deltas, @ForAll Random random) {
         assertTrue(MergeLaws.deltasEqualState(Cell::merge, deltas, random));
+    }
+
+    /** What sets and counters keep beside their parts, so that a write need not walk these. */
+    @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
+    void totalsAreThoseOfTheParts(@ForAll("triples") List<Cell> states) {
+        Cell merged = Cells.fold(states);
+        if (merged instanceof OrCell set) {
+            List<byte[]> values =
+                    set.tags().stream().flatMap(tag -> tag.value().stream()).toList();
+            assertEquals(values.size(), set.present());
+            assertEquals(values.stream().mapToLong(value -> value.length).sum(), set.valueBytes());
+            for (OrTag tag : set.tags()) {
+                assertEquals(
+                        set.tags().stream()
+                                .filter(one -> !one.isBehind(tag.newestMs()))
+                                .toList(),
+                        set.pruned(tag.newestMs())
+                                .map(rest -> ((OrCell) rest).tags())
+                                .orElse(List.of()));
+            }
+        } else if (merged instanceof CounterCell counter) {
+            Shares shares = counter.shares();
+            long plus =
+                    IntStream.range(0, shares.size()).mapToLong(shares::plus).sum();
+            long minus =
+                    IntStream.range(0, shares.size()).mapToLong(shares::minus).sum();
+            assertEquals(new Shares.Sums(0, 0).add(plus, minus), shares.sums(shares.size(), null));
+        }
     }
 
     /** Wrong merges, each of a kind that has been seen in the field, and the laws that must catch it. */

@@ -4,8 +4,6 @@ import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.OrCell;
-import io.topgun.crdt.OrTag;
-import io.topgun.crdt.Shares;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
@@ -54,7 +52,7 @@ final class Bounds {
         boolean isToRemove = switch (delta) {
             case ValueCell value -> value.value().isEmpty();
             case FieldsCell fields -> fields.hasBase() && !fields.isPresent();
-            case OrCell or -> or.tags().stream().allMatch(OrTag::isRemoved);
+            case OrCell or -> or.present() == 0;
             case CounterCell counter -> false;
         };
         return isToRemove && state != null && wholeBytes("", joined) <= wholeBytes("", state);
@@ -65,8 +63,7 @@ final class Bounds {
         return switch (cell) {
             case ValueCell value -> 1;
             case FieldsCell fields -> fields.present();
-            case OrCell or ->
-                (int) or.tags().stream().filter(tag -> tag.value().isPresent()).count();
+            case OrCell or -> or.present();
             case CounterCell counter -> counter.shares().size();
         };
     }
@@ -93,17 +90,12 @@ final class Bounds {
 
     /** Whether a sum of a counter is past the greatest number, where it would stop. */
     static boolean isPastSum(Cell cell) {
-        if (!(cell instanceof CounterCell counter)) {
-            return false;
-        }
-        Shares shares = counter.shares();
-        long plus = counter.folded().map(CounterCell.Folded::plus).orElse(0L);
-        long minus = counter.folded().map(CounterCell.Folded::minus).orElse(0L);
-        for (int i = 0; i < shares.size() && Math.max(plus, minus) <= CounterCell.SUM_MAX; i++) {
-            plus += shares.plus(i);
-            minus += shares.minus(i);
-        }
-        return Math.max(plus, minus) > CounterCell.SUM_MAX;
+        return cell instanceof CounterCell counter && counter.isPastSum();
+    }
+
+    /** What a merge copies to make a cell, about: of a set only the references to its tags. */
+    static long copiedBytes(String key, Cell cell) {
+        return cell instanceof OrCell or ? 4L * or.tags().size() : approximateBytes(key, cell);
     }
 
     /** Size of an entry on the wire, near enough to bound a chunk. */
@@ -111,7 +103,7 @@ final class Bounds {
         long values = switch (cell) {
             case ValueCell value -> value.value().isPresent() ? value.value().get().length : 0;
             case FieldsCell fields -> bytes(fields);
-            case OrCell or -> bytes(or);
+            case OrCell or -> 16L * or.tags().size() + or.valueBytes();
             case CounterCell counter -> 16L + 16L * counter.shares().size();
         };
         return key.length() + values + 16;
@@ -121,14 +113,6 @@ final class Bounds {
         long bytes = fields.values().length;
         for (String name : fields.names()) {
             bytes += name.length() > SHARED_NAME_MAX ? 8 + name.length() : 8;
-        }
-        return bytes;
-    }
-
-    private static long bytes(OrCell or) {
-        long bytes = 0;
-        for (OrTag tag : or.tags()) {
-            bytes += 16 + tag.value().map(value -> value.length).orElse(0);
         }
         return bytes;
     }

@@ -16,6 +16,7 @@ final class Footprint {
     static final int SLICE_BYTES = 130;
 
     private static final int ROW_BYTES = 140;
+    private static final int SUMS_BYTES = 24;
     private static final int TAG_BYTES = 44;
     private static final int SHARE_BYTES = 60;
 
@@ -29,8 +30,9 @@ final class Footprint {
         long parts = switch (cell) {
             case ValueCell value -> 0;
             case FieldsCell fields -> 0;
-            case OrCell or -> (long) TAG_BYTES * or.tags().size();
-            case CounterCell counter -> (long) SHARE_BYTES * counter.shares().size();
+            case OrCell or -> SUMS_BYTES + (long) TAG_BYTES * or.tags().size();
+            case CounterCell counter ->
+                SUMS_BYTES + (long) SHARE_BYTES * counter.shares().size();
         };
         return ROW_BYTES + Bounds.approximateBytes(key, cell) + parts;
     }

@@ -5,6 +5,7 @@ import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.DigestTree;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Murmur3;
+import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Entry;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class Slice implements Rows {
     /** So many rows are looked at for each question, and nothing is kept for that: there may be millions of such slices. */
     private static final int FEW = 32;
+
+    /** Of a set or a counter: as much is hashed, about, while one row is taken into a tree. */
+    private static final long HASHED_BYTES_PER_ROW = 32;
 
     /** Clients choose what they select by. */
     private static final int INDEXES_MAX = 4;
@@ -159,12 +163,22 @@ final class Slice implements Rows {
      */
     private long count(String key, RowTable.@Nullable Row row, Optional<Cell> cell) {
         rowBytes += Footprint.of(key, cell.orElse(null)) - Footprint.of(key, row == null ? null : row.cell());
-        if (digests == null) {
+        if (digests == null || (cell.isPresent() && isDearerThanTree(key, cell.get()))) {
+            digests = null;
             return RowTable.NO_DIGEST;
         }
         long digest = cell.isPresent() ? codec.hash(key, cell.get()) : RowTable.NO_DIGEST;
         digests.update(bucketBits(key), row == null ? RowTable.NO_DIGEST : row.digest(), digest);
         return digest;
+    }
+
+    /**
+     * Whether a set or a counter takes longer to hash than the tree to be made anew of the digests that its rows keep. Then both wait for the
+     * next question, before which it may change thousands of times. Other cells have just been read or copied whole anyway.
+     */
+    private boolean isDearerThanTree(String key, Cell cell) {
+        return (cell instanceof OrCell || cell instanceof CounterCell)
+                && Bounds.approximateBytes(key, cell) > HASHED_BYTES_PER_ROW * rows.size();
     }
 
     private void fit() {

@@ -1,10 +1,12 @@
 package io.topgun.node.partition;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.BlockCodec;
@@ -119,5 +121,38 @@ class LargeCellsTest {
         deliverAll();
         assertEquals(Histories.content(writer.state), Histories.content(follower.state));
         assertEquals(compared, replicas.comparedMessages);
+    }
+
+    private static OrCell member(int number) {
+        return OrCell.add(
+                Stamp.of(100 + number, 0, "w"),
+                new CborWriter().bytes(new byte[100]).toByteArray());
+    }
+
+    @Test
+    void shouldHaveTheRightDigestsWhenThoseOfALargeSetWaitForTheNextQuestion() {
+        PartitionState asked = Histories.filled("m", 100);
+        PartitionState unasked = Histories.filled("m", 100);
+        for (int i = 0; i < 100; i++) {
+            for (PartitionState state : List.of(asked, unasked)) {
+                state.apply(Histories.merged("m", "set", member(i)));
+                state.apply(Histories.merged("m", "other" + i % 7, Histories.value(100 + i, 1)));
+            }
+            if (i % 10 == 0) {
+                asked.bucketDigests();
+            }
+        }
+        assertArrayEquals(unasked.digests("m", 1), asked.digests("m", 1));
+        assertArrayEquals(unasked.bucketDigests(), asked.bucketDigests());
+    }
+
+    /** Their values are not copied: by these the turn would be past its bound. */
+    @Test
+    void shouldRefuseNoneWhenThousandsOfMembersAreAddedAtOnce() {
+        List<Op> adds = IntStream.range(0, 5_000)
+                .mapToObj(i -> new Op(i, "m", "set", member(i)))
+                .toList();
+        assertEquals(
+                List.of(List.of()), Histories.decide(Histories.state(), adds).refused());
     }
 }
