@@ -6,8 +6,10 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
+import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import java.util.List;
 
 /** What a client asks of cells of any kind. */
 final class Cells {
@@ -19,15 +21,21 @@ final class Cells {
         return Kinds.merge(cell, other) == cell;
     }
 
-    /** What an application sees of a cell, as far as that can be told apart: a removed tag and how a sum was come by are no news. */
-    static Object content(Cell cell) {
+    /** Whether an application sees the same in two cells, as far as can be told: a removed tag and how a sum was come by are no news. */
+    static boolean lookAlike(Cell cell, Cell other) {
         return switch (cell) {
             case OrCell set ->
-                set.tags().stream().filter(tag -> !tag.isRemoved()).toList();
-            case CounterCell counter -> counter.value();
-            case ValueCell value -> value;
-            case FieldsCell fields -> fields;
+                other instanceof OrCell that
+                        && set.present() == that.present()
+                        && (set.equals(that) || present(set).equals(present(that)));
+            case CounterCell counter -> other instanceof CounterCell that && counter.value() == that.value();
+            case ValueCell value -> value.equals(other);
+            case FieldsCell fields -> fields.equals(other);
         };
+    }
+
+    private static List<OrTag> present(OrCell set) {
+        return set.tags().stream().filter(tag -> !tag.isRemoved()).toList();
     }
 
     /** The stamp of the write that has set a value or an object that can be seen. */

@@ -341,7 +341,10 @@ final class Replica {
     }
 
     private void show(String key, Optional<Cell> before, Optional<Cell> after) {
-        if (!after.equals(before) && !after.map(Cells::content).equals(before.map(Cells::content))) {
+        boolean isSame = (before.isPresent() && after.isPresent())
+                ? Cells.lookAlike(before.get(), after.get())
+                : before.equals(after);
+        if (!isSame) {
             // What has ended is told once, by its end; and a tombstone, where nothing was, is nothing to tell.
             boolean shown = expiries.has(key) || isShown(before);
             expiries.set(key, after.map(Cells::lifeOf).orElse(Life.FOREVER).endMs());
