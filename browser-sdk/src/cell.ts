@@ -16,7 +16,7 @@ import {
 import { FOREVER, isOver, type Life } from './life.ts';
 import { mergeTags, type OrCell, orCell, pruneTags, valuesOf } from './or-cell.ts';
 import { compareStamps, MS_MAX, type Stamp } from './stamp.ts';
-import { areSame } from './stamped.ts';
+import { areSame, byStamp } from './stamped.ts';
 import { UnreadFields } from './unread-fields.ts';
 import type { Value } from './value.ts';
 import { mergeValues, pruneValue, type ValueCell, valueCell } from './value-cell.ts';
@@ -135,18 +135,18 @@ export function restamp(
     }
     case 'or':
       return orCell(
-        sorted(
-          cell.tags.map((tag) => ({
+        cell.tags
+          .map((tag) => ({
             ...tag,
             stamp: change(tag.stamp),
             removedMs: tag.removedMs && changeMs(tag.removedMs),
-          })),
-        ),
+          }))
+          .sort(byStamp),
       );
     case 'counter':
       return counterCell(
         cell.folded,
-        sorted(cell.shares.map((share) => ({ ...share, stamp: change(share.stamp) }))),
+        cell.shares.map((share) => ({ ...share, stamp: change(share.stamp) })).sort(byStamp),
       );
   }
 }
@@ -172,8 +172,4 @@ function movedLife(life: Life, byMs: number, changeMs: (ms: number) => number): 
     idleMs,
     touchedMs: idleMs && changeMs(touchedMs),
   };
-}
-
-function sorted<T extends { readonly stamp: Stamp }>(items: T[]): T[] {
-  return items.sort((a, b) => compareStamps(a.stamp, b.stamp));
 }

@@ -1,5 +1,5 @@
 import type { Stamp } from './stamp.ts';
-import { areSame, mergeByStamp } from './stamped.ts';
+import { mergeByStamp } from './stamped.ts';
 
 /** For how long behind its stamp a writer adds to a share; a constant of the protocol. */
 export const SHARE_MS = 86_400_000;
@@ -35,10 +35,12 @@ export function counterCell(folded: Folded | null, shares: readonly Share[]): Co
 
 export function mergeCounters(a: CounterCell, b: CounterCell): CounterCell {
   const folded = laterFolded(a.folded, b.folded);
-  const shares = mergeByStamp(a.shares, b.shares, mergeShare).filter(
-    ({ stamp }) => folded === null || stamp.ms > folded.ms,
-  );
-  return folded === a.folded && areSame(shares, a.shares) ? a : counterCell(folded, shares);
+  const newer = (cell: CounterCell): readonly Share[] =>
+    folded && folded !== cell.folded
+      ? cell.shares.filter(({ stamp }) => stamp.ms > folded.ms)
+      : cell.shares;
+  const shares = mergeByStamp(newer(a), newer(b), mergeShare);
+  return folded === a.folded && shares === a.shares ? a : counterCell(folded, shares);
 }
 
 function mergeShare(a: Share, b: Share): Share {

@@ -66,6 +66,22 @@ describe('a counter', () => {
     expect(new Set(sent().map(({ stamp }) => JSON.stringify(stamp))).size).toBe(1);
   });
 
+  it('counts what is added again by who is told of a refusal', async () => {
+    const client = connect();
+    const counters = client.getCounters('likes');
+    await counters.add('page', 5).server;
+    peer.script = (message) => (message.type === 'OPS' ? [peer.refuse(message, 'REFUSED')] : null);
+    const again = new Promise((resolve) =>
+      client.outbox.onRejected(() => {
+        peer.script = () => null;
+        resolve(counters.add('page', 2).server);
+      }),
+    );
+    counters.add('page', 2);
+    expect(await again).toMatchObject({ ok: true });
+    expect([counters.get('page'), sent().at(-1)?.plus]).toEqual([7, 7]);
+  });
+
   it('begins another share well before others fold this one', async () => {
     let aheadMs = 0;
     const start = Date.now();

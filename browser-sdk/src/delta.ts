@@ -4,12 +4,12 @@ import { invalidValue, TopGunError } from './error.ts';
 import { fieldsCell, objectOf } from './fields-cell.ts';
 import { FOREVER, type Life } from './life.ts';
 import type { Limits } from './limits.ts';
-import { type OrCell, orCell } from './or-cell.ts';
+import { identityOf, type OrCell, orCell } from './or-cell.ts';
 import { COUNTER_MAX, compareStamps, nameOf as nameOfStamp, type Stamp } from './stamp.ts';
 import { compareText, utf8Length } from './text.ts';
 import { isPlainObject, normalize, type Value } from './value.ts';
 import { type ValueCell, valueCell } from './value-cell.ts';
-import { compareValues, encodeValue } from './value-order.ts';
+import { encodeValue } from './value-order.ts';
 
 /*
  * What an application's calls become: deltas. Everything here throws a `TopGunError` for input that
@@ -98,11 +98,10 @@ export function removeDelta(
   stamp: Stamp,
   limits: Limits,
 ): OrCell | null {
-  const wanted = checked(input, limits);
+  const wanted = identityOf(checked(input, limits));
   const tags = (cell?.tags ?? []).filter(
     (tag) =>
-      tag.value !== undefined &&
-      compareValues(tag.value, wanted) === 0 &&
+      identityOf(tag.value) === wanted &&
       !(tag.stamp.writer === stamp.writer && compareStamps(tag.stamp, stamp) > 0),
   );
   if (tags.length === 0) return null;

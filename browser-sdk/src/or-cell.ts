@@ -1,5 +1,5 @@
 import type { Stamp } from './stamp.ts';
-import { areSame, mergeByStamp } from './stamped.ts';
+import { mergeByStamp } from './stamped.ts';
 import type { Value } from './value.ts';
 import { compareValues, encodeValue } from './value-order.ts';
 
@@ -25,7 +25,7 @@ export function orCell(tags: readonly Tag[]): OrCell {
 
 export function mergeTags(a: OrCell, b: OrCell): OrCell {
   const tags = mergeByStamp(a.tags, b.tags, mergeTag);
-  return areSame(tags, a.tags) ? a : orCell(tags);
+  return tags === a.tags ? a : orCell(tags);
 }
 
 /** A tag that is removed in either state is removed, at the greater time. */
@@ -54,7 +54,16 @@ export function valuesOf(cell: OrCell): readonly Value[] {
   return cell.view;
 }
 
-/** What equal values have in common in a `Map`. No text that is a value has a lone surrogate. */
-function identityOf(value: Value): unknown {
-  return typeof value === 'object' && value !== null ? `\ud800${encodeValue(value)}` : value;
+/** Each look at a set asks for those of all its objects. */
+const identities: WeakMap<object, string> = new WeakMap();
+
+/** What equal values have in common, and no others. No text that is a value has a lone surrogate. */
+export function identityOf(value: Value | undefined): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  let identity = identities.get(value);
+  if (identity === undefined) {
+    identity = [0xd800, ...encodeValue(value)].map((unit) => String.fromCharCode(unit)).join('');
+    identities.set(value, identity);
+  }
+  return identity;
 }

@@ -4,6 +4,7 @@ import type { Limits } from './limits.ts';
 import type { PendingOp } from './outbox.ts';
 import { partitionOf } from './partition.ts';
 import type { Replica } from './replica.ts';
+import { rollBack } from './roll-back.ts';
 import { areSame } from './stamped.ts';
 import { keyOf, type OpName, type StoredOp } from './store.ts';
 import { pendingOf, storedOf } from './stored-op.ts';
@@ -96,6 +97,10 @@ export class OtherTabs {
 
   #hear({ isNew, ops, settled }: Word): void {
     for (const stored of ops) this.#show(stored);
+    const gone = settled.flatMap(
+      (name) => (!name.isConfirmed && this.#shown.get(keyOf(name))) || [],
+    );
+    rollBack(gone, this.#settings.replicasOf);
     for (const name of settled) this.#drop(name, name.isConfirmed);
     if (isNew) this.#say({ ops: Array.from(this.#told.values(), storedOf) });
   }

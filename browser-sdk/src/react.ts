@@ -9,7 +9,21 @@ import type { TopGunError } from './error.ts';
 /** What a key holds. To show an entry does not touch it. */
 export function useEntry<V>(map: Live<unknown> & { get(key: string): V }, key: string): V {
   const subscribe = useCallback(
-    (tell: () => void) => watch(map, tell, (written) => written === key && tell()),
+    (tell: () => void) => {
+      let isTold = false;
+      return watch(
+        map,
+        () => {
+          isTold = false;
+          tell();
+        },
+        (written) => {
+          if (written !== key || isTold) return;
+          isTold = 'remove' in map; // to list all of a set for each write of a turn would take too long
+          tell();
+        },
+      );
+    },
     [map, key],
   );
   // No entry has an empty key.

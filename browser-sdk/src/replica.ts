@@ -146,26 +146,29 @@ export class Replica {
     this.#pending.set(key, deltas);
     deltas.push(delta);
     const isAll = this.part?.departed(key) === undefined;
-    if (isAll && before?.kind === delta.cell.kind) {
-      const after = merge(before, delta.cell);
-      this.#merged.set(key, after);
-      this.#count(key, before, after);
-    } else this.#show(partition, key, before);
+    if (isAll && before?.kind === delta.cell.kind) this.#showWith(key, before, delta.cell);
+    else this.#show(partition, key, before);
     if (!delta.isQuiet && this.#changed.has(key)) this.written.tell(key);
   }
 
-  /** A write was confirmed (then its cell is merged for good), rejected, or stamped again. */
-  removePending(key: string, delta: PendingDelta, isConfirmed: boolean): void {
-    const partition = partitionOf(key);
-    const before = this.#cellIn(partition, key);
+  /** Takes a write back, which is shown until its key is refreshed. Gives whether it was there. */
+  lift(key: string, delta: PendingDelta): boolean {
     const deltas = this.#pending.get(key) ?? [];
     const index = deltas.indexOf(delta);
     if (index >= 0) deltas.splice(index, 1);
     if (deltas.length === 0) this.#pending.delete(key);
+    return index >= 0;
+  }
+
+  /** A write was confirmed (then its cell is merged for good), rejected, or stamped again. */
+  removePending(key: string, delta: PendingDelta, isConfirmed: boolean): void {
+    if (!this.lift(key, delta) && !isConfirmed) return;
+    const partition = partitionOf(key);
+    const before = this.#cellIn(partition, key);
     if (isConfirmed && this.part) this.#take(key, delta.cell);
     else if (isConfirmed) this.#mergeConfirmed(partition, key, delta.cell, false);
     // What is merged already holds a confirmed write, on whichever side of it the others are.
-    const isMerged = isConfirmed && deltas.length > 0 && before?.kind === delta.cell.kind;
+    const isMerged = isConfirmed && this.#pending.has(key) && before?.kind === delta.cell.kind;
     if (!isMerged) this.#overlay(partition, key);
     this.#changedFrom(partition, key, before);
   }
@@ -222,11 +225,12 @@ export class Replica {
 
   /** Merges what the server sent, or what this browser had kept. Gives whether there was anything to add. */
   confirm(partition: number, key: string, cell: Cell): boolean {
-    const isOnTop = !this.#merged.has(key);
-    const before = isOnTop ? undefined : this.#cellIn(partition, key);
-    const isNews = this.#mergeConfirmed(partition, key, cell, isOnTop);
-    if (isNews && !isOnTop) this.#show(partition, key, before);
-    return isNews;
+    const before = this.#merged.get(key);
+    if (!this.#mergeConfirmed(partition, key, cell, !before)) return false;
+    // Only among values and objects does it matter what lies under what.
+    if (this.kind !== 'map' && before?.kind === cell.kind) this.#showWith(key, before, cell);
+    else if (before) this.#show(partition, key, before);
+    return true;
   }
 
   /** Sets or drops a confirmed cell, whatever it was before. */
@@ -356,6 +360,13 @@ export class Replica {
     this.#changedFrom(partition, key, before);
   }
 
+  /** The same where one cell has come to all that is merged already. */
+  #showWith(key: string, before: Cell, cell: Cell): void {
+    const after = merge(before, cell);
+    this.#merged.set(key, after);
+    this.#count(key, before, after);
+  }
+
   #changedFrom(partition: number, key: string, before: Cell | undefined): void {
     const after = this.#cellIn(partition, key);
     if (after === before) return;
@@ -377,7 +388,9 @@ export class Replica {
     const isCounted = isShown && (endMs === 0 || endMs > nowMs);
     if (endMs !== 0) this.#onTouched(this);
     this.size += (isCounted ? 1 : 0) - (wasCounted ? 1 : 0);
-    if (wasCounted && isCounted && isSameView(before, after)) this.#onTouched(this);
+    // A set or a counter may be large: it is compared only where that could spare a listener.
+    const isCompared = this.kind === 'map' || (this.isWatched && !this.#changed.has(key));
+    if (wasCounted && isCounted && isCompared && isSameView(before, after)) this.#onTouched(this);
     else if (wasCounted || isCounted) this.#touch(key);
   }
 

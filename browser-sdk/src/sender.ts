@@ -19,6 +19,7 @@ import {
 } from './outbox.ts';
 import { Postponed } from './postponed.ts';
 import { isOrphan, postdateAll, restampAll } from './restamping.ts';
+import { refresh, rollBack } from './roll-back.ts';
 import { Saver } from './saver.ts';
 import type { SenderSettings } from './sender-settings.ts';
 import { contained, sharesOf, uncount } from './shares.ts';
@@ -268,6 +269,8 @@ export class Sender {
   #replaceBy(op: PendingOp): void {
     const before = this.#last.get(entryOf(op));
     if (before !== undefined && isCovered(before, op)) {
+      // What is shown stays the same.
+      for (const replica of this.#settings.replicasOf(op.map)) replica.lift(op.key, before);
       this.#drop(before, false);
       before.settleServer(op.server);
     }
@@ -297,19 +300,20 @@ export class Sender {
    */
   #refuse(refused: ReadonlyMap<PendingOp, Rejection>): void {
     const coming = sharesOf(this.outbox.all(), (op) => op.mayBeTaken);
-    const gone: Set<PendingOp> = new Set();
-    for (const [op, rejection] of refused) {
-      const whole = rejection.code === 'KIND_MISMATCH' ? wholeOf(op.cell) : null;
+    const wholes: PendingOp[] = [];
+    const gone: PendingOp[] = [];
+    for (const [op, { code }] of refused) {
+      const whole = code === 'KIND_MISMATCH' ? wholeOf(op.cell) : null;
       if (whole !== null) {
         op.cell = whole;
-        this.#recut([op]);
+        wholes.push(op);
       } else if (op.by !== 0 && coming.has(nameOf(op.stamp))) this.#postponed.hold(op);
-      else {
-        gone.add(op);
-        this.#finish(op, false, rejection);
-      }
+      else gone.push(op);
     }
-    this.#recut(uncount(gone, this.outbox.all()));
+    rollBack(gone, this.#settings.replicasOf);
+    this.#recut([...wholes, ...uncount(new Set(gone), this.outbox.all())]);
+    // Last: who is told may write at once, and goes on from what is shown.
+    for (const op of gone) this.#finish(op, false, refused.get(op) as Rejection);
   }
 
   #finish(op: PendingOp, isConfirmed: boolean, result: ServerResult): void {
@@ -356,23 +360,18 @@ export class Sender {
     const limitMs = serverMs + this.#settings.limits().clockAheadMsMax;
     const { clock } = this.#settings;
     const moved = restampAll([...this.outbox.all()], clock, limitMs);
-    for (const op of moved.filter(isOrphan)) this.#finish(op, false, STALE);
     this.#recut(moved.filter((op) => !isOrphan(op)));
+    for (const op of moved.filter(isOrphan)) this.#finish(op, false, STALE);
   }
 
   /** Shows, stores and then sends operations whose cells were changed. */
-  #recut(ops: Iterable<PendingOp>): void {
-    // Each key once: it costs as much as lies over it, which may be all of these.
-    const entries: Map<string, PendingOp> = new Map();
+  #recut(ops: readonly PendingOp[]): void {
     for (const op of ops) {
       this.outbox.hold(op, 'saving');
       op.bytes = encodeCanonical(op.key, op.cell);
-      entries.set(entryOf(op), op);
       this.#saver.save(op);
     }
-    for (const { map, key } of entries.values()) {
-      for (const replica of this.#settings.replicasOf(map)) replica.refresh(key);
-    }
+    refresh(ops, this.#settings.replicasOf);
   }
 }
 

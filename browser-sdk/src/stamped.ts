@@ -4,22 +4,50 @@ interface Stamped {
   readonly stamp: Stamp;
 }
 
-/** Two lists by stamp as one; of what has a stamp in both, what `join` makes of it. */
+/**
+ * Two lists by stamp as one; of what has a stamp in both, what `join` makes of it. Gives `a` itself when `b` adds nothing. What comes
+ * is mostly one for tens of thousands, which are copied then, but not looked at.
+ */
 export function mergeByStamp<T extends Stamped>(
   a: readonly T[],
   b: readonly T[],
   join: (a: T, b: T) => T,
-): T[] {
-  const order = (own: T | undefined, item: T | undefined): number =>
-    own && item ? compareStamps(own.stamp, item.stamp) : 1;
-  // What comes is mostly newer than all of the tens of thousands that may be here.
-  let i = a.findLastIndex((own) => order(own, b[0]) < 0) + 1;
-  const merged = a.slice(0, i);
+): readonly T[] {
+  let changed: T[] | undefined;
+  const added: T[] = [];
+  let at = 0;
   for (const item of b) {
-    while (order(a[i], item) < 0) merged.push(a[i++] as T);
-    merged.push(order(a[i], item) ? item : join(a[i++] as T, item));
+    at = placeOf(item, a, at);
+    const own = a[at];
+    if (!own || byStamp(own, item)) added.push(item);
+    else {
+      const joined = join(own, item);
+      if (joined !== own) {
+        changed ??= a.slice();
+        changed[at] = joined;
+      }
+      at++;
+    }
   }
-  return merged.concat(a.slice(i));
+  const kept = changed ?? a;
+  if (!added[0]) return kept;
+  at = placeOf(added[0], a, 0);
+  if (at === a.length) return kept.concat(added);
+  return kept.slice(0, at).concat(kept.slice(at).concat(added).sort(byStamp));
+}
+
+/** Of the first from some index on that is not earlier, by binary search. Where lists are alike it is the very next. */
+function placeOf(item: Stamped, list: readonly Stamped[], from: number): number {
+  let low = from;
+  for (let middle = from, high = list.length; low < high; middle = (low + high) >> 1) {
+    if (byStamp(list[middle] as Stamped, item) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+export function byStamp(a: Stamped, b: Stamped): number {
+  return compareStamps(a.stamp, b.stamp);
 }
 
 type Items = readonly unknown[] | Uint8Array;

@@ -247,6 +247,30 @@ describe('the hooks', () => {
     ]);
   });
 
+  it('list a set a few times, however often a turn adds to it', async () => {
+    const [text, looks] = await page.evaluate(async () => {
+      const { act, hooks, offline, View } = reactFixture;
+      const tags = offline().getORMap<number>('tags');
+      await tags.loaded;
+      let looks = 0;
+      const counting = {
+        ...tags,
+        peek: (key: string) => {
+          looks++;
+          return tags.peek(key);
+        },
+      };
+      const view = new View();
+      await view.show(() => hooks.useEntry(counting, 'a').length);
+      await act(async () => {
+        for (let i = 0; i < 500; i++) tags.add('a', i);
+      });
+      return [view.text, looks] as const;
+    });
+    expect(text).toBe('500');
+    expect(looks).toBeLessThan(50);
+  });
+
   it('tell how it stands with the server', async () => {
     const peer = await Peer.start();
     try {

@@ -1,0 +1,119 @@
+import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { connect, live, openOfflineTab, peer } from '../test/support/clients.ts';
+import { idsOf } from '../test/support/ids.ts';
+import { until } from '../test/support/until.ts';
+import type { LiveOrMap, Write } from './api.ts';
+import { merge } from './cell.ts';
+import { orCell, valuesOf } from './or-cell.ts';
+import { compareStamps } from './stamp.ts';
+import { encodeValue } from './value-order.ts';
+
+/* Many writes to one entry. Work is counted, not timed: by their square it would be 45,000 or more. */
+
+vi.mock('./cell.ts', { spy: true });
+vi.mock('./or-cell.ts', { spy: true });
+vi.mock('./stamp.ts', { spy: true });
+vi.mock('./value-order.ts', { spy: true });
+
+const WRITES = 300;
+const NUMBERS = Array.from({ length: WRITES }, (_, i) => i);
+
+beforeEach(() => {
+  vi.clearAllMocks();
+  vi.stubGlobal('indexedDB', new IDBFactory());
+  vi.stubGlobal('IDBKeyRange', IDBKeyRange);
+});
+
+function callsOf(spied: (...args: never[]) => unknown): number {
+  const { length } = vi.mocked(spied).mock.calls;
+  expect(length).toBeGreaterThan(0);
+  return length;
+}
+
+function fill(set: LiveOrMap<unknown>): Write[] {
+  return NUMBERS.map((id) => set.add('k', { id }));
+}
+
+describe('a large set', () => {
+  it.each([true, false])(
+    'is not listed anew for each write of a turn; watched: %s',
+    async (isWatched) => {
+      const set = openOfflineTab().getORMap('sets');
+      await set.loaded;
+      const told: unknown[] = [];
+      if (isWatched) set.subscribe(({ changes }) => told.push(...changes));
+      await fill(set).at(-1)?.local;
+      const value = NUMBERS.map((id) => ({ id }));
+      expect([set.get('k'), told]).toEqual([value, isWatched ? [{ key: 'k', value }] : []]);
+      expect(callsOf(valuesOf)).toBeLessThan(10);
+    },
+  );
+
+  it('tells nobody of a member that it had', async () => {
+    const set = openOfflineTab().getORMap('sets');
+    await Promise.all([set.loaded, set.add('k', 'a').local]);
+    const listener = vi.fn();
+    set.subscribe(listener);
+    await set.add('k', 'a').local;
+    expect(listener).not.toHaveBeenCalled();
+  });
+
+  it('has its objects encoded once, and a tag found without a look at all', async () => {
+    const set = openOfflineTab().getORMap('sets');
+    await set.loaded;
+    fill(set);
+    for (const id of NUMBERS) {
+      set.remove('k', { id });
+      expect(set.get('k')).toHaveLength(WRITES - 1 - id);
+    }
+    expect(callsOf(encodeValue)).toBeLessThan(10 * WRITES);
+    expect(callsOf(compareStamps)).toBeLessThan(50 * WRITES);
+  });
+});
+
+describe('what waits for the server is not merged anew', () => {
+  it('for each member that others add', async () => {
+    peer.script = (message) => (message.type === 'OPS' ? [] : null);
+    const set = (await live(connect())).getORMap('sets');
+    await set.synced;
+    fill(set);
+    for (const value of NUMBERS) {
+      const stamp = { ms: 5, counter: value, writer: 'other' };
+      peer.change(value + 1, {
+        map: 'sets',
+        key: 'k',
+        cell: orCell([{ stamp, value, removedMs: 0 }]),
+      });
+    }
+    await until('all are there', () => set.get('k').length === 2 * WRITES);
+    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+  });
+
+  it('for each write that is refused, in this tab or another', async () => {
+    peer.script = (message) => {
+      if (message.type !== 'OPS') return null;
+      const rejections = [...idsOf(message.runs)].map(
+        (opId) => ({ opId, code: 'REFUSED', text: '' }) as const,
+      );
+      return [{ ...peer.ack(message), runs: [], rejections }];
+    };
+    const tab = openOfflineTab();
+    const [own, other] = [tab.getORMap('sets'), openOfflineTab().getORMap('sets')];
+    tab.outbox.onRejected(() => {});
+    fill(own);
+    await until('the other tab shows them', () => other.get('k').length === WRITES);
+    tab.connection.resume();
+    await until('they are rolled back', () => own.size + other.size === 0);
+    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+  });
+
+  it('for each write whose place a later one takes', async () => {
+    const tab = openOfflineTab();
+    const map = tab.getMap<number>('numbers');
+    for (const value of NUMBERS) map.set('k', value);
+    await until('one is left', () => tab.outbox.size === 1);
+    expect(map.get('k')).toBe(WRITES - 1);
+    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+  });
+});
