@@ -79,7 +79,8 @@ export interface Live<T> {
   /** Tells once of all that one turn of the application changed, or one frame of the server. */
   subscribe(listener: (batch: ChangeBatch<T>) => void): Unsubscribe;
   /**
-   * Tells the key of each write of this browser that changes what is seen; of this client before the call returns. A view needs it that
+   * Tells the key of each write of this browser that changes what is seen; of this client before the call returns. Of a set or a
+   * counter that has changed in this turn it tells every further write. A view needs it that
    * puts back what a person types unless it is rendered at once, as React does; it must `subscribe` first.
    */
   onWrite(listener: (key: string) => void): Unsubscribe;
@@ -192,7 +193,8 @@ export interface Outbox {
   subscribe(listener: (outbox: Outbox) => void): Unsubscribe;
   /**
    * Tells of every write that is refused for good, by the server or, as what no map can hold, by the client itself. Not of what is
-   * `STORAGE_FAILED`, or not confirmed when the client is closed.
+   * `STORAGE_FAILED`, or not confirmed when the client is closed. What a listener writes while it is told of a refusal by the client itself,
+   * and is refused so too, has that in its own result only.
    */
   onRejected(listener: (write: RejectedWrite) => void): Unsubscribe;
 }

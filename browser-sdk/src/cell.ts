@@ -37,6 +37,11 @@ export function merge(a: Cell, b: Cell): Cell {
   throw new TypeError('two kinds');
 }
 
+/** Neither adds anything to the other. */
+export function isSame(a: Cell, b: Cell): boolean {
+  return a.kind === b.kind && merge(a, b) === a && merge(b, a) === b;
+}
+
 /**
  * The cell without what can no longer change anything once the frontier is there: the cell itself if
  * nothing goes, null if nothing is left.

@@ -156,7 +156,7 @@ export class Checkpoints {
     this.#leaving.clear();
     if (!this.#settings.keepsCells()) return [];
     return [...replicas]
-      .filter((replica) => replica.status !== 'loading')
+      .filter((replica) => replica.dirty.size > 0 && replica.status !== 'loading')
       .flatMap((replica) => Array.from(replica.dirty, (it): [Replica, number] => [replica, it]));
   }
 }

@@ -87,7 +87,8 @@ export class TopGunClient implements Client {
         now: options.now ?? Date.now,
       },
       {
-        onState: () => this.#connection.changed(),
+        // Of a live one they are told once it is ready for what they may do.
+        onState: (state) => state === 'live' || this.#connection.changed(),
         onLive: (welcome, roundTripMs) => this.#goLive(welcome, roundTripMs),
         onMessages: (messages) => this.#handle(messages),
         onPong: (serverMs, roundTripMs) => {
@@ -225,7 +226,7 @@ export class TopGunClient implements Client {
     void this.close();
     const error = new TopGunError('FORGOTTEN', 'forget() was called');
     this.#sender.forget(error);
-    this.#connection.fail(error);
+    if (this.#connection.error?.code !== error.code) this.#connection.fail(error);
   }
 
   async #close(): Promise<void> {
@@ -317,6 +318,7 @@ export class TopGunClient implements Client {
 
   #handle(messages: readonly (Message | Unknown)[]): void {
     for (const message of messages) {
+      if (this.#link.state !== 'live') break; // a listener may have ended it
       if (message.type === 'ACK') this.#sender.onAck(message);
       else this.#subscriptions.handle(message);
       if (message.type === 'ERROR' && message.about === null) {

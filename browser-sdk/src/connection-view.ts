@@ -62,7 +62,8 @@ export class ConnectionView implements Connection {
 
   /** Writes are not kept, though all else may be. Shown until they are. */
   failOutbox(error: TopGunError | undefined): void {
-    if (error === this.#outboxError) return;
+    // Not of the same again: a listener that writes would be told without end.
+    if (error?.message === this.#outboxError?.message) return;
     this.#outboxError = error;
     this.changed();
   }

@@ -4,8 +4,9 @@ import type { HybridClock } from './clock.ts';
 import { TopGunError } from './error.ts';
 import { isReadName, type Limits } from './limits.ts';
 import { loadKept } from './loading.ts';
+import type { MapKind } from './map-kind.ts';
 import type { OtherTabs } from './other-tabs.ts';
-import { type MapKind, Replica } from './replica.ts';
+import { Replica } from './replica.ts';
 import { mapOf, wantedOf } from './selection.ts';
 import type { Sender } from './sender.ts';
 import { nameOf } from './stamp.ts';
@@ -58,7 +59,7 @@ export class OpenMaps {
 
   /** There is one handle for a replica, of one kind. */
   open<H extends Live<unknown>>(name: string, kind: MapKind, make: Handles<H>): H {
-    if (this.#replicas.get(name)?.kind !== kind) this.releaseSent();
+    if (this.#replicas.get(name)?.kind !== kind) this.releaseSent([name]);
     const replica = this.#replica(name, kind);
     this.#leaving.delete(name);
     const known = this.#handles.get(replica) as H | undefined;
@@ -85,18 +86,17 @@ export class OpenMaps {
     if (!this.#replicas.has(name)) return false;
     this.#leaving.add(name);
     // Not at once: React ends the subscriptions of a view one by one, and begins them again when it checks an application.
-    queueMicrotask(() => this.releaseSent());
+    queueMicrotask(() => this.releaseSent([name]));
     return true;
   }
 
   /** Lets go of what waited for its writes. */
-  releaseSent(): void {
-    if (this.#leaving.size === 0) return;
+  releaseSent(names: Iterable<string> = this.#leaving): void {
     const { sender, writes } = this.#settings;
-    const unsent = new Set(Array.from(sender.outbox.all(), ({ map }) => map));
-    for (const name of this.#leaving) {
+    for (const name of names) {
+      if (!this.#leaving.has(name)) continue;
       const replica = this.#replicas.get(name);
-      if (replica !== undefined && (unsent.has(replica.map) || writes.waitsFor(replica))) continue;
+      if (replica && (sender.outbox.concerns(replica.map) || writes.waitsFor(replica))) continue;
       this.#leaving.delete(name);
       if (replica !== undefined && !replica.isWatched) this.#letGo(replica);
     }
@@ -158,7 +158,7 @@ export class OpenMaps {
     sender.strays.join(siblings);
     for (const sibling of siblings) sibling.rebase(replica);
     subscriptions.add(replica);
-    queueMicrotask(() => this.releaseSent()); // behind the writes that have waited for this
+    queueMicrotask(() => this.releaseSent([replica.name])); // behind the writes that have waited for this
   }
 }
 

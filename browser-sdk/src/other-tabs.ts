@@ -2,9 +2,9 @@ import { Bases } from './bases.ts';
 import type { HybridClock } from './clock.ts';
 import type { Limits } from './limits.ts';
 import type { PendingOp } from './outbox.ts';
+import { rollBack, show } from './overlay.ts';
 import { partitionOf } from './partition.ts';
 import type { Replica } from './replica.ts';
-import { rollBack } from './roll-back.ts';
 import { areSame } from './stamped.ts';
 import { keyOf, type OpName, type StoredOp } from './store.ts';
 import { pendingOf, storedOf } from './stored-op.ts';
@@ -117,7 +117,7 @@ export class OtherTabs {
     this.bases.add(op);
     // What is written here over it comes behind it, unless that is from a future that no server takes.
     if (op.stamp.ms <= clock.nowMs() + limits().clockAheadMsMax) clock.resume(op.stamp.ms);
-    for (const replica of replicasOf(op.map)) replica.addPending(op.key, op);
+    show(op, replicasOf);
   }
 
   #drop(name: OpName, isConfirmed: boolean): void {

@@ -58,6 +58,8 @@ export class OutboxState {
   readonly #ops: Map<number, PendingOp> = new Map();
   #unsent: Set<PendingOp> = new Set();
   #inFlightBytes = 0;
+  /** Of the operations, by map. */
+  readonly #counts: Map<string, number> = new Map();
 
   get size(): number {
     return this.#ops.size;
@@ -96,6 +98,18 @@ export class OutboxState {
   /** Takes in an operation that is `saving`. */
   add(op: PendingOp): void {
     this.#ops.set(op.id, op);
+    this.#count(op.map, 1);
+  }
+
+  /** Whether it has an operation of a map. */
+  concerns(map: string): boolean {
+    return this.#counts.has(map);
+  }
+
+  #count(map: string, more: number): void {
+    const count = (this.#counts.get(map) ?? 0) + more;
+    if (count) this.#counts.set(map, count);
+    else this.#counts.delete(map);
   }
 
   /** The operation may be sent, unless it was settled meanwhile. */
@@ -136,7 +150,7 @@ export class OutboxState {
   /** The operation is done, one way or the other. */
   remove(op: PendingOp): void {
     this.hold(op, 'saving');
-    this.#ops.delete(op.id);
+    if (this.#ops.delete(op.id)) this.#count(op.map, -1);
   }
 
   /**

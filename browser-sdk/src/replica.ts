@@ -1,5 +1,5 @@
 import type { ChangeBatch, MapStatus, Unsubscribe } from './api.ts';
-import { type Cell, isSameView, isVisible, lifeOf, merge, prune, viewOf } from './cell.ts';
+import { type Cell, isSame, isSameView, isVisible, lifeOf, merge, prune, viewOf } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
 import { Deferred } from './deferred.ts';
 import type { TopGunError } from './error.ts';
@@ -7,6 +7,7 @@ import { Expiries } from './expiries.ts';
 import { join, overlay } from './join.ts';
 import { endMsOf } from './life.ts';
 import { Listeners } from './listeners.ts';
+import { MAP_KINDS, type MapKind } from './map-kind.ts';
 import { Part } from './part.ts';
 import { PARTITIONS, partitionOf } from './partition.ts';
 import { PartitionSet } from './partition-set.ts';
@@ -15,16 +16,6 @@ import { Slice } from './slice.ts';
 import { UnreadFields } from './unread-fields.ts';
 import { Untold } from './untold.ts';
 import type { Value } from './value.ts';
-
-/** What a map's keys hold. */
-export type MapKind = 'map' | 'or-map' | 'counters';
-
-const MAP_KINDS: { readonly [K in Cell['kind']]: MapKind } = {
-  value: 'map',
-  fields: 'map',
-  or: 'or-map',
-  counter: 'counters',
-};
 
 /** A delta that the server has not confirmed. */
 export interface PendingDelta {
@@ -138,17 +129,19 @@ export class Replica {
     this.#onTouched(this);
   }
 
-  /** Shows a write that is not confirmed. */
-  addPending(key: string, delta: PendingDelta): void {
+  /** Shows a write that is not confirmed. Gives whether `written` is to be told. */
+  addPending(key: string, delta: PendingDelta): boolean {
     const partition = partitionOf(key);
     const before = this.#cellIn(partition, key);
     const deltas = this.#pending.get(key) ?? [];
     this.#pending.set(key, deltas);
     deltas.push(delta);
     const isAll = this.part?.departed(key) === undefined;
-    if (isAll && before?.kind === delta.cell.kind) this.#showWith(key, before, delta.cell);
-    else this.#show(partition, key, before);
-    if (!delta.isQuiet && this.#changed.has(key)) this.written.tell(key);
+    const isChanged =
+      isAll && before?.kind === delta.cell.kind
+        ? this.#showWith(key, before, delta.cell)
+        : this.#show(partition, key, before);
+    return isChanged && !delta.isQuiet;
   }
 
   /** Takes a write back, which is shown until its key is refreshed. Gives whether it was there. */
@@ -355,31 +348,32 @@ export class Replica {
     return (this.part?.behind(key, cell as Cell) ?? cell) as Cell;
   }
 
-  #show(partition: number, key: string, before: Cell | undefined): void {
+  /** Gives whether listeners will be told of that, as do the following. */
+  #show(partition: number, key: string, before: Cell | undefined): boolean {
     this.#overlay(partition, key);
-    this.#changedFrom(partition, key, before);
+    return this.#changedFrom(partition, key, before);
   }
 
   /** The same where one cell has come to all that is merged already. */
-  #showWith(key: string, before: Cell, cell: Cell): void {
+  #showWith(key: string, before: Cell, cell: Cell): boolean {
     const after = merge(before, cell);
     this.#merged.set(key, after);
-    this.#count(key, before, after);
+    return this.#count(key, before, after);
   }
 
-  #changedFrom(partition: number, key: string, before: Cell | undefined): void {
+  #changedFrom(partition: number, key: string, before: Cell | undefined): boolean {
     const after = this.#cellIn(partition, key);
-    if (after === before) return;
+    if (after === before) return false;
     if (before !== undefined && after !== undefined && isSame(before, after)) {
       // As an own write that is now confirmed: nobody need be told, and its view goes on being shared.
       if (this.#merged.has(key)) this.#merged.set(key, before);
       else this.slices[partition]?.cells.set(key, before);
-      return;
+      return false;
     }
-    this.#count(key, before, after);
+    return this.#count(key, before, after);
   }
 
-  #count(key: string, before: Cell | undefined, after: Cell | undefined): void {
+  #count(key: string, before: Cell | undefined, after: Cell | undefined): boolean {
     const wasCounted = before !== undefined && this.#isCounted(key, before);
     const endMs = after === undefined ? 0 : endMsOf(lifeOf(after));
     const nowMs = endMs === 0 ? 0 : this.nowMs();
@@ -391,7 +385,8 @@ export class Replica {
     // A set or a counter may be large: it is compared only where that could spare a listener.
     const isCompared = this.kind === 'map' || (this.isWatched && !this.#changed.has(key));
     if (wasCounted && isCounted && isCompared && isSameView(before, after)) this.#onTouched(this);
-    else if (wasCounted || isCounted) this.#touch(key);
+    else if (wasCounted || isCounted) return this.#touch(key);
+    return false;
   }
 
   /** Whether the key was in `size`: an entry with an expiry is, until `expire` has counted it out. */
@@ -400,14 +395,10 @@ export class Replica {
     return endMsOf(lifeOf(cell)) === 0 ? isVisible(cell, 0) : this.expiries.has(key);
   }
 
-  #touch(key: string): void {
-    if (this.#listeners.size === 0) return;
+  #touch(key: string): boolean {
+    if (!this.isWatched) return false;
     this.#changed.add(key);
     this.#onTouched(this);
+    return true;
   }
-}
-
-/** Neither adds anything to the other. */
-function isSame(a: Cell, b: Cell): boolean {
-  return a.kind === b.kind && merge(a, b) === a && merge(b, a) === b;
 }

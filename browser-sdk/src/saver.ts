@@ -23,7 +23,7 @@ export class Saver {
   readonly #listener: SaverListener;
   #waiting: PendingOp[] = [];
   /** What could not be stored, to be tried again with what comes next. */
-  #failed: PendingOp[] = [];
+  readonly #failed: Set<PendingOp> = new Set();
   #isRunning = false;
   #last: Promise<void> = Promise.resolve();
   #retry: ReturnType<typeof setTimeout> | undefined;
@@ -49,6 +49,11 @@ export class Saver {
     return this.#last;
   }
 
+  /** The operation need not be tried again. */
+  drop(op: PendingOp): void {
+    this.#failed.delete(op);
+  }
+
   /** Tries nothing again by itself any more. */
   close(): void {
     this.#isClosed = true;
@@ -67,7 +72,7 @@ export class Saver {
     } while (this.#waiting.length > 0);
     this.#isRunning = false;
     clearTimeout(this.#retry);
-    if (this.#failed.length === 0) this.#retryMs = RETRY_MS;
+    if (this.#failed.size === 0) this.#retryMs = RETRY_MS;
     else if (!this.#isClosed) this.#retry = setTimeout(() => this.#onRetry(), this.#retryMs);
     await before;
   }
@@ -81,7 +86,7 @@ export class Saver {
     const stored = ops.map(storedOf);
     const result = await append(store, stored);
     if (!result.ok) {
-      this.#failed = this.#failed.concat(ops).filter(this.#listener.isPending);
+      for (const op of ops) if (this.#listener.isPending(op)) this.#failed.add(op);
       this.#listener.onError(new TopGunError(result.code, result.text));
     }
     for (const op of ops) op.settleLocal(result);
@@ -93,8 +98,8 @@ export class Saver {
 
   /** Apart from what is new, which may fit though this does not. */
   async #tryAgain(store: Store, works: boolean): Promise<void> {
-    const again = this.#failed.filter(this.#listener.isPending);
-    this.#failed = [];
+    const again = [...this.#failed].filter(this.#listener.isPending);
+    this.#failed.clear();
     const isStored = again.length > 0 ? await this.#append(store, again) : works;
     if (isStored) this.#listener.onError(undefined);
   }

@@ -17,9 +17,9 @@ import {
   OutboxState,
   type PendingOp,
 } from './outbox.ts';
+import { refresh, rollBack, show } from './overlay.ts';
 import { Postponed } from './postponed.ts';
 import { isOrphan, postdateAll, restampAll } from './restamping.ts';
-import { refresh, rollBack } from './roll-back.ts';
 import { Saver } from './saver.ts';
 import type { SenderSettings } from './sender-settings.ts';
 import { contained, sharesOf, uncount } from './shares.ts';
@@ -81,8 +81,8 @@ export class Sender {
       const { code, text } = tooLarge(this.#opBytesMax);
       throw new TopGunError(code, text);
     }
-    this.#take(op);
     this.#saver.save(op);
+    this.#take(op); // last, as who is told may write behind it
     return write;
   }
 
@@ -241,7 +241,7 @@ export class Sender {
   #take(op: PendingOp): void {
     this.outbox.add(op);
     this.bases.add(op);
-    for (const replica of this.#settings.replicasOf(op.map)) replica.addPending(op.key, op);
+    show(op, this.#settings.replicasOf);
     this.#settings.changed();
   }
 
@@ -311,6 +311,7 @@ export class Sender {
       else gone.push(op);
     }
     rollBack(gone, this.#settings.replicasOf);
+    for (const op of gone) this.outbox.remove(op);
     this.#recut([...wholes, ...uncount(new Set(gone), this.outbox.all())]);
     // Last: who is told may write at once, and goes on from what is shown.
     for (const op of gone) this.#finish(op, false, refused.get(op) as Rejection);
@@ -330,6 +331,7 @@ export class Sender {
 
   #drop(op: PendingOp, isConfirmed: boolean): void {
     this.outbox.remove(op);
+    this.#saver.drop(op);
     this.#last.delete(entryOf(op));
     this.bases.remove(op);
     const replicas = this.#settings.replicasOf(op.map);

@@ -44,11 +44,11 @@ export class Recount {
   }
 }
 
-/** Takes what was refused of some operations out of those behind it. Gives those that were changed. */
-export function uncount(refused: ReadonlySet<PendingOp>, ops: Iterable<PendingOp>): PendingOp[] {
+/** Takes what was refused out of the operations behind it. Gives those that were changed. */
+export function uncount(refused: ReadonlySet<PendingOp>, rest: Iterable<PendingOp>): PendingOp[] {
   const gone: Map<string, Sums> = new Map();
   const changed: PendingOp[] = [];
-  const all = [...ops].filter((op) => op.by !== 0).sort((a, b) => a.id - b.id);
+  const all = [...refused, ...rest].filter((op) => op.by !== 0).sort((a, b) => a.id - b.id);
   for (const op of all) {
     const name = nameOf(op.stamp);
     const sums = gone.get(name) ?? ZERO;

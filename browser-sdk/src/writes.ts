@@ -19,6 +19,8 @@ export class Writes {
   readonly #limits: () => Limits;
   readonly #rejected: (write: RejectedWrite) => void;
   #isClosed = false;
+  /** Of a refusal: a listener that writes again would be told without end. */
+  #isTelling = false;
   /** What was written before what this browser has kept was loaded, and where. */
   readonly #waiting: Map<Promise<unknown>, Replica> = new Map();
 
@@ -96,7 +98,11 @@ export class Writes {
       if (!(error instanceof TopGunError)) throw error;
       const rejection: Rejection = { ok: false, code: error.code, text: error.message };
       const item = { id, map: replica.map, key, state: 'unsent', at: stamp.ms } as const;
-      this.#rejected({ item, rejection, isAdopted: false });
+      if (!this.#isTelling) {
+        this.#isTelling = true;
+        this.#rejected({ item, rejection, isAdopted: false });
+        this.#isTelling = false;
+      }
       return refused(rejection);
     }
   }

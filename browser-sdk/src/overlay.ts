@@ -2,7 +2,15 @@ import { entryOf } from './bases.ts';
 import type { PendingOp } from './outbox.ts';
 import type { Replica } from './replica.ts';
 
+/* Operations as all open replicas of their map show them. */
+
 type ReplicasOf = (map: string) => readonly Replica[];
+
+/** Tells of it once it is shown everywhere: who is told may write at once. */
+export function show(op: PendingOp, replicasOf: ReplicasOf): void {
+  const changed = replicasOf(op.map).filter((replica) => replica.addPending(op.key, op));
+  for (const { written } of changed) written.tell(op.key);
+}
 
 /** Shows no more what some operations have written. */
 export function rollBack(ops: readonly PendingOp[], replicasOf: ReplicasOf): void {
