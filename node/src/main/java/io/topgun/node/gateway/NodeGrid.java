@@ -33,7 +33,7 @@ public final class NodeGrid implements Grid {
      * What the grid is made of.
      *
      * @param incarnations of this node's store
-     * @param writes takes the operations that no replica here does
+     * @param writes takes the operations that no replica here does, or should
      * @param takesWrites whether the replicas of this node do
      */
     public record Ports(
@@ -69,14 +69,17 @@ public final class NodeGrid implements Grid {
     @Override
     public void submit(int partition, Apply apply) {
         Optional<LocalReplicas.Live> here = ports.replicas().taking(partition, apply);
-        boolean isBest = ports.takesWrites().getAsBoolean() && !ports.replicas().isBetterElsewhere(partition, apply);
-        if (here.isPresent() && (isBest || isAlone())) {
+        if (here.isPresent() && (isBestHere(partition, apply) || isAlone())) {
             here.get().inbox().submit(apply);
         } else if (isAlone()) {
             apply.refuse(ErrorCode.OVERLOADED, "the partition has no replica here yet");
         } else {
             ports.writes().tell(new RemoteWrites.Send(partition, apply));
         }
+    }
+
+    private boolean isBestHere(int partition, Apply apply) {
+        return ports.takesWrites().getAsBoolean() && !ports.replicas().isBetterElsewhere(partition, apply);
     }
 
     private boolean isAlone() {

@@ -174,8 +174,11 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     /** Hands operations to the next replica; where none is left, to the first again. */
     private void goOn(long tag, InFlight one) {
         one.sentMs = ports.nowMs().getAsLong();
-        Optional<LocalReplicas.Live> here = here(one);
-        if (here.isPresent() && !isBetterAtNext(one)) {
+        Optional<LocalReplicas.Live> here = ports.replicas().taking(one.partition, one.apply);
+        if (here.isPresent()
+                && ports.takesWrites().getAsBoolean()
+                && !isBetterAtNext(one)
+                && one.tried.add(view.self())) {
             done(tag, one);
             here.get().inbox().submit(one.apply);
             return;
@@ -203,15 +206,10 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         });
     }
 
-    private Optional<LocalReplicas.Live> here(InFlight one) {
-        return ports.replicas()
-                .taking(one.partition, one.apply)
-                .filter(replica -> ports.takesWrites().getAsBoolean());
-    }
-
-    /** Writes go on where no live replica answers. */
+    /** Not at the price of writing on: where no live replica answers, or a single one would wait until the one here has copied it. */
     private boolean isBetterAtNext(InFlight one) {
         return ports.replicas().isBetterElsewhere(one.partition, one.apply)
+                && Sources.canReplicate(view, one.partition)
                 && next(one)
                         .filter(node -> Sources.isLive(view, node, one.partition))
                         .filter(node -> !laggards.isSpared(mark(node), one.sentMs))
@@ -242,7 +240,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             return; // somebody else was faster
         }
         reachedMs.merge(answer.tag() & NODE_MASK, one.sentMs, Math::max);
-        if (isToBeRetried(one, answer.rejections()) && hasAnother(one)) {
+        if (isToBeRetried(one, answer.rejections()) && next(one).isPresent()) {
             goOn(tag, one);
         } else {
             done(tag, one);
@@ -316,11 +314,9 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     private boolean isSilent(InFlight one, long nowMs) {
         long heard =
                 Math.max(one.sentMs, one.to.map(node -> heardMs.get(mark(node))).orElse(0L));
-        return one.sends == 1 && nowMs - heard >= settings.submitTimeout().toMillis() / SILENT_PART && hasAnother(one);
-    }
-
-    private boolean hasAnother(InFlight one) {
-        return next(one).isPresent() || here(one).isPresent();
+        return one.sends == 1
+                && nowMs - heard >= settings.submitTimeout().toMillis() / SILENT_PART
+                && next(one).isPresent();
     }
 
     private void done(long tag, InFlight one) {

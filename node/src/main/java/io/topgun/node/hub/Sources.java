@@ -44,6 +44,15 @@ public final class Sources {
                 && node.replicas().of(partition) == ReplicaState.LIVE;
     }
 
+    /** Whether two other nodes that take writes have a partition live. */
+    public static boolean canReplicate(ClusterView view, int partition) {
+        return view.nodes().stream()
+                        .filter(node ->
+                                isLive(view, node, partition) && node.fault().isEmpty())
+                        .count()
+                >= 2;
+    }
+
     /** The other nodes whose replica of a partition takes operations, in the order in which to try them. */
     public static List<NodeId> writers(ClusterView view, int partition) {
         return ranked(view, partition, ReplicaState::isRunning).stream()

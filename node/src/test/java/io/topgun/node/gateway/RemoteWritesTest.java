@@ -355,12 +355,23 @@ class RemoteWritesTest {
     }
 
     @Test
-    void shouldGiveAnUpdateToTheOwnReplicaWhenTheOnlyOtherOneHasStopped() {
+    void shouldGiveAnUpdateToTheOwnReplicaWhenASingleLiveOneWouldWaitForItsCopy() {
         CopyingReplica own = new CopyingReplica(replicas, PARTITION);
-        away.addAll(List.of("live2", "new"));
+        away.add("live2");
         writes.run(new RemoteWrites.Seen(view()));
-        Apply update = sendUpdate();
-        answer(sent.getFirst(), Level.REPLICATED, new Rejection(0, ErrorCode.NOT_PERSISTED, ""));
-        assertEquals(List.of(update), own.taken());
+        assertEquals(List.of(sendUpdate()), own.taken());
+    }
+
+    @Test
+    void shouldHaveAnUpdateSentAgainWhenTheLiveReplicasAreBusy() {
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        away.add("new");
+        writes.run(new RemoteWrites.Seen(view()));
+        sendUpdate();
+        for (int i = 0; i < 2; i++) {
+            answer(sent.get(i), Level.REPLICATED, new Rejection(0, ErrorCode.OVERLOADED, ""));
+        }
+        assertEquals(List.of(), own.taken());
+        assertEquals(List.of(ErrorCode.OVERLOADED), codes());
     }
 }
