@@ -164,9 +164,14 @@ public final class OrCell implements Cell {
         return newest;
     }
 
+    /** If not, {@link #pruned} knows without a look at the tags that it takes none. */
+    public boolean mayBePruned(long frontierMs) {
+        return frontierMs >= prunedFromMs;
+    }
+
     @Override
     public Optional<Cell> pruned(long frontierMs) {
-        if (frontierMs < prunedFromMs) {
+        if (!mayBePruned(frontierMs)) {
             return Optional.of(this);
         }
         int count = 0;

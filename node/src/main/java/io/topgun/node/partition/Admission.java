@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
     /** Of the entries that a change makes: above it, it is followed by another one. */
     private static final long CHANGE_BYTES_MAX = 1 << 20;
-    /** Of what is copied for clients' operations in one turn, however small these are. */
+    /** Of what is copied or walked for clients' operations in one turn, however small these are. */
     private static final long MERGED_BYTES_MAX = 256 << 20;
     /** Entries up to this size are changed beyond that, or who adds to a large set would have those beside it refused. */
     private static final long SMALL_ENTRY_BYTES = 16 << 10;
@@ -91,13 +91,16 @@ final class Admission {
     private static final class Pending {
         private @Nullable Cell state;
         private @Nullable Cell delta;
+        private boolean isLarge;
 
         Pending(Optional<Cell> state) {
             this.state = state.orElse(null);
         }
 
+        /** Kept, as to find that out takes as long as it is large. */
         boolean isLarge(String key) {
-            return state != null && Bounds.copiedBytes(key, state) > SMALL_ENTRY_BYTES;
+            isLarge = isLarge || (state != null && Bounds.approximateBytes(key, state) > SMALL_ENTRY_BYTES);
+            return isLarge;
         }
     }
 
@@ -221,7 +224,7 @@ final class Admission {
             return rejection(op, ErrorCode.STALE, "older than the frontier " + frontierMs);
         }
         Cell joined = state == null ? op.delta() : Kinds.merge(state, op.delta());
-        mergedBytes += Bounds.copiedBytes(op.key(), joined);
+        mergedBytes += Bounds.mergedBytes(op.key(), joined, frontierMs);
         if (joined == state) {
             return Optional.empty();
         }

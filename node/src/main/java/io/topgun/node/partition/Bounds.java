@@ -93,9 +93,11 @@ final class Bounds {
         return cell instanceof CounterCell counter && counter.isPastSum();
     }
 
-    /** What a merge copies to make a cell, about: of a set only the references to its tags. */
-    static long copiedBytes(String key, Cell cell) {
-        return cell instanceof OrCell or ? 4L * or.tags().size() : approximateBytes(key, cell);
+    /** What is copied or walked to merge a cell and prune it, about: of a set, as a rule, only the references to its tags. */
+    static long mergedBytes(String key, Cell cell, long frontierMs) {
+        return (cell instanceof OrCell or && !or.mayBePruned(frontierMs))
+                ? 4L * or.tags().size()
+                : approximateBytes(key, cell);
     }
 
     /** Size of an entry on the wire, near enough to bound a chunk. */

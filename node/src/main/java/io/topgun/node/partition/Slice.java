@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>That order is what makes a position cheap: everything behind sequence number {@code n} is a suffix, so a resuming client, a
  * new one, a slow one and the incremental snapshot all read "what changed since", at the cost of what changed.
  *
- * <p>Unless its rows are few, digests are kept from the first time that somebody asks for them: a replica that starts would else compute those of states that
+ * <p>Unless its rows are few, digests are kept from when somebody asks for them until a large set or counter changes: a replica that starts would else compute those of states that
  * the next event replaces. So is an index, for the fields that somebody selects by.
  */
 final class Slice implements Rows {
@@ -159,7 +159,7 @@ final class Slice implements Rows {
     /**
      * Counts a cell in place of that of a row, in the footprint and the digests.
      *
-     * @return its digest; {@link RowTable#NO_DIGEST} if there is none, or nobody has asked yet
+     * @return its digest; {@link RowTable#NO_DIGEST} if there is none, or it waits until somebody asks
      */
     private long count(String key, RowTable.@Nullable Row row, Optional<Cell> cell) {
         rowBytes += Footprint.of(key, cell.orElse(null)) - Footprint.of(key, row == null ? null : row.cell());

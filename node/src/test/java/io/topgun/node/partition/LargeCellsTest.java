@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.OrCell;
+import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.BlockCodec;
@@ -16,6 +17,7 @@ import io.topgun.protocol.Op;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -149,10 +151,26 @@ class LargeCellsTest {
     /** Their values are not copied: by these the turn would be past its bound. */
     @Test
     void shouldRefuseNoneWhenThousandsOfMembersAreAddedAtOnce() {
-        List<Op> adds = IntStream.range(0, 5_000)
-                .mapToObj(i -> new Op(i, "m", "set", member(i)))
+        assertEquals(5_000, takenOfMany(Histories.state(), LargeCellsTest::member));
+    }
+
+    @Test
+    void shouldBoundATurnByWhatItCopiesOrWalksOfASet() {
+        PartitionState state = Histories.state();
+        OrTag[] tags = IntStream.range(0, 20_000)
+                .mapToObj(i -> member(i).tags().getFirst())
+                .toArray(OrTag[]::new);
+        state.apply(Histories.merged("m", "set", OrCell.of(tags)));
+        state.apply(new Event.FrontierAdvanced(50));
+        assertEquals(3_100, takenOfMany(state, i -> member(20_000 + i)), 100);
+        OrCell forgotten = OrCell.remove(List.of(Stamp.of(1, 0, "w")), 2);
+        assertEquals(114, takenOfMany(state, i -> forgotten), 2, "each is pruned again");
+    }
+
+    private static int takenOfMany(PartitionState state, IntFunction<OrCell> delta) {
+        List<Op> ops = IntStream.range(0, 5_000)
+                .mapToObj(i -> new Op(i, "m", "set", delta.apply(i)))
                 .toList();
-        assertEquals(
-                List.of(List.of()), Histories.decide(Histories.state(), adds).refused());
+        return ops.size() - Histories.decide(state, ops).refused().getFirst().size();
     }
 }
