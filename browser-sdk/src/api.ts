@@ -79,9 +79,9 @@ export interface Live<T> {
   /** Tells once of all that one turn of the application changed, or one frame of the server. */
   subscribe(listener: (batch: ChangeBatch<T>) => void): Unsubscribe;
   /**
-   * Tells the key of each write of this browser that changes what is seen; of this client before the call returns. Of a set or a
-   * counter that has changed in this turn it tells every further write. A view needs it that
-   * puts back what a person types unless it is rendered at once, as React does; it must `subscribe` first.
+   * Tells the key of each write of this browser that changes what is seen; of this client before the call returns. A view needs it that
+   * puts back what a person types unless it is rendered at once, as React does; it must `subscribe` first. It may tell of one that
+   * writes the same again, so a listener that writes has to look first whether there is a need.
    */
   onWrite(listener: (key: string) => void): Unsubscribe;
 }

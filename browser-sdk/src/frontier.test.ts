@@ -4,9 +4,10 @@ import type { Cell } from './cell.ts';
 import { HybridClock } from './clock.ts';
 import { counterCell, SHARE_MS } from './counter-cell.ts';
 import { FOREVER, type Life } from './life.ts';
+import type { MapKind } from './map-kind.ts';
 import type { Message } from './message.ts';
 import { partitionOf } from './partition.ts';
-import { type MapKind, Replica } from './replica.ts';
+import { Replica } from './replica.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { valueCell } from './value-cell.ts';
 

@@ -50,7 +50,7 @@ describe('a large set', () => {
     },
   );
 
-  it('tells nobody of a member that it had', async () => {
+  it('tells nobody when a member is added that is there', async () => {
     const set = openOfflineTab().getORMap('sets');
     await Promise.all([set.loaded, set.add('k', 'a').local]);
     const listener = vi.fn();
@@ -90,23 +90,28 @@ describe('what waits for the server is not merged anew', () => {
     expect(callsOf(merge)).toBeLessThan(10 * WRITES);
   });
 
-  it('for each write that is refused, in this tab or another', async () => {
-    peer.script = (message) => {
-      if (message.type !== 'OPS') return null;
-      const rejections = [...idsOf(message.runs)].map(
-        (opId) => ({ opId, code: 'REFUSED', text: '' }) as const,
-      );
-      return [{ ...peer.ack(message), runs: [], rejections }];
-    };
-    const tab = openOfflineTab();
-    const [own, other] = [tab.getORMap('sets'), openOfflineTab().getORMap('sets')];
-    tab.outbox.onRejected(() => {});
-    fill(own);
-    await until('the other tab shows them', () => other.get('k').length === WRITES);
-    tab.connection.resume();
-    await until('they are rolled back', () => own.size + other.size === 0);
-    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
-  });
+  it.each([false, true])(
+    'for each write that is refused, in any tab; taken over: %s',
+    async (isTakenOver) => {
+      peer.script = (message) => {
+        if (message.type !== 'OPS') return null;
+        const rejections = [...idsOf(message.runs)].map(
+          (opId) => ({ opId, code: 'REFUSED', text: '' }) as const,
+        );
+        return [{ ...peer.ack(message), runs: [], rejections }];
+      };
+      const [first, second] = [openOfflineTab(), openOfflineTab()];
+      const [own, other] = [first.getORMap('sets'), second.getORMap('sets')];
+      const tab = isTakenOver ? second : first;
+      tab.outbox.onRejected(() => {});
+      fill(own);
+      await until('the other tab shows them', () => other.get('k').length === WRITES);
+      if (isTakenOver) await first.close();
+      tab.connection.resume();
+      await until('they are rolled back', () => tab.getORMap('sets').size + other.size === 0);
+      expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+    },
+  );
 
   it('for each write whose place a later one takes', async () => {
     const tab = openOfflineTab();

@@ -54,6 +54,7 @@ export function valuesOf(cell: OrCell): readonly Value[] {
   return cell.view;
 }
 
+const ARGUMENTS_MAX = 4_096;
 /** Each look at a set asks for those of all its objects. */
 const identities: WeakMap<object, string> = new WeakMap();
 
@@ -62,7 +63,11 @@ export function identityOf(value: Value | undefined): unknown {
   if (typeof value !== 'object' || value === null) return value;
   let identity = identities.get(value);
   if (identity === undefined) {
-    identity = [0xd800, ...encodeValue(value)].map((unit) => String.fromCharCode(unit)).join('');
+    const bytes = encodeValue(value);
+    identity = '\ud800';
+    for (let at = 0; at < bytes.length; at += ARGUMENTS_MAX) {
+      identity += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + ARGUMENTS_MAX));
+    }
     identities.set(value, identity);
   }
   return identity;

@@ -86,6 +86,11 @@ export class OtherTabs {
     this.#settled.push({ ...name, isConfirmed });
   }
 
+  /** What is shown here under these names; also of what this tab has taken over since. */
+  shownOf(names: readonly OpName[]): PendingOp[] {
+    return names.flatMap((name) => this.#shown.get(keyOf(name)) ?? []);
+  }
+
   #saySettled(): void {
     this.#say({ settled: this.#settled });
     this.#settled = [];
@@ -97,9 +102,7 @@ export class OtherTabs {
 
   #hear({ isNew, ops, settled }: Word): void {
     for (const stored of ops) this.#show(stored);
-    const gone = settled.flatMap(
-      (name) => (!name.isConfirmed && this.#shown.get(keyOf(name))) || [],
-    );
+    const gone = this.shownOf(settled.filter(({ isConfirmed }) => !isConfirmed));
     rollBack(gone, this.#settings.replicasOf);
     for (const name of settled) this.#drop(name, name.isConfirmed);
     if (isNew) this.#say({ ops: Array.from(this.#told.values(), storedOf) });

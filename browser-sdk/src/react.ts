@@ -10,6 +10,7 @@ import type { TopGunError } from './error.ts';
 export function useEntry<V>(map: Live<unknown> & { get(key: string): V }, key: string): V {
   const subscribe = useCallback(
     (tell: () => void) => {
+      const isSet = 'remove' in map;
       let isTold = false;
       return watch(
         map,
@@ -19,7 +20,7 @@ export function useEntry<V>(map: Live<unknown> & { get(key: string): V }, key: s
         },
         (written) => {
           if (written !== key || isTold) return;
-          isTold = 'remove' in map; // to list all of a set for each write of a turn would take too long
+          isTold = isSet; // to list all of a set for each write of a turn would take too long
           tell();
         },
       );

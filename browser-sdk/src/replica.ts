@@ -131,16 +131,12 @@ export class Replica {
 
   /** Shows a write that is not confirmed. Gives whether `written` is to be told. */
   addPending(key: string, delta: PendingDelta): boolean {
-    const partition = partitionOf(key);
-    const before = this.#cellIn(partition, key);
+    const before = this.#cellIn(partitionOf(key), key);
     const deltas = this.#pending.get(key) ?? [];
     this.#pending.set(key, deltas);
     deltas.push(delta);
-    const isAll = this.part?.departed(key) === undefined;
-    const isChanged =
-      isAll && before?.kind === delta.cell.kind
-        ? this.#showWith(key, before, delta.cell)
-        : this.#show(partition, key, before);
+    const isAll = !this.part?.departed(key) && before?.kind === delta.cell.kind;
+    const isChanged = isAll ? this.#showWith(key, before, delta.cell) : this.refresh(key);
     return isChanged && !delta.isQuiet;
   }
 
@@ -180,10 +176,10 @@ export class Replica {
       if (slices[partitionOf(key)]?.cells.get(key)) this.refresh(key);
   }
 
-  /** Recomputes a key whose pending deltas were changed in place. */
-  refresh(key: string): void {
+  /** Recomputes a key whose pending deltas were changed in place. Gives whether listeners will be told of that. */
+  refresh(key: string): boolean {
     const partition = partitionOf(key);
-    this.#show(partition, key, this.#cellIn(partition, key));
+    return this.#show(partition, key, this.#cellIn(partition, key));
   }
 
   /** Merges what the server has taken of this client and not told yet. */

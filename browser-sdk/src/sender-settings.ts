@@ -16,7 +16,7 @@ export interface SenderSettings {
   readonly limits: () => Limits;
   /** All that are open of a map. */
   readonly replicasOf: (map: string) => readonly Replica[];
-  readonly otherTabs: Pick<OtherTabs, 'tell' | 'settle' | 'bases'>;
+  readonly otherTabs: Pick<OtherTabs, 'tell' | 'settle' | 'shownOf' | 'bases'>;
   readonly send: (messages: readonly Message[]) => void;
   /** The operation is done and its record may go. */
   readonly settled: (op: OpName) => void;

@@ -310,7 +310,8 @@ export class Sender {
       } else if (op.by !== 0 && coming.has(nameOf(op.stamp))) this.#postponed.hold(op);
       else gone.push(op);
     }
-    rollBack(gone, this.#settings.replicasOf);
+    const { otherTabs, replicasOf } = this.#settings;
+    rollBack([...gone, ...otherTabs.shownOf(gone.map(({ name }) => name))], replicasOf);
     for (const op of gone) this.outbox.remove(op);
     this.#recut([...wholes, ...uncount(new Set(gone), this.outbox.all())]);
     // Last: who is told may write at once, and goes on from what is shown.

@@ -130,7 +130,7 @@ export class CountingBench {
       ack: undefined,
       limits: () => DEFAULT_LIMITS,
       replicasOf: () => [replica],
-      otherTabs: { tell: () => {}, settle: () => {}, bases: new Bases() },
+      otherTabs: { tell: () => {}, settle: () => {}, shownOf: () => [], bases: new Bases() },
       send: (messages) => this.#frames.push(...messages.map(opsOf)),
       settled: ({ writer: of, id }) => {
         void this.#store.commit({ slices: [], settled: [{ writer: of, id }], clockMs: 0 });

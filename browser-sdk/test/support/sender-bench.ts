@@ -52,7 +52,7 @@ export class Bench {
       ack,
       limits: () => this.limits,
       replicasOf: () => [this.replica],
-      otherTabs: { tell: () => {}, settle: () => {}, bases: this.otherTabs },
+      otherTabs: { tell: () => {}, settle: () => {}, shownOf: () => [], bases: this.otherTabs },
       send: (messages) => {
         this.largestFrame = Math.max(this.largestFrame, encodeFrame(messages).length);
         for (const message of messages) {
