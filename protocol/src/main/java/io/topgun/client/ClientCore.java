@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -32,7 +33,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** What the maps of a client share: joins the rules, which know no network and no threads, with the connection and the time. */
 final class ClientCore implements Connection.Owner {
@@ -184,24 +184,16 @@ final class ClientCore implements Connection.Owner {
                 return false;
             }
             leaving.add(name);
-            letGo();
+            letGoIfSent(name);
             return true;
         });
     }
 
     /** Lets go of what was released and has no unsent writes, but for what somebody is subscribed to. */
-    private void letGo() {
-        if (leaving.isEmpty()) {
-            return;
-        }
-        Set<OpenMap> waiting =
-                sender.waiting().stream().map(op -> op.replica.map()).collect(Collectors.toSet());
-        List<Replica> sent = leaving.stream()
-                .map(replicas::get)
-                .filter(replica -> !waiting.contains(replica.map()))
-                .toList();
-        for (Replica replica : sent) {
-            leaving.remove(replica.name());
+    private void letGoIfSent(String name) {
+        Replica replica = Objects.requireNonNull(replicas.get(name));
+        if (!sender.isWaiting(replica.map())) {
+            leaving.remove(name);
             if (replica.listeners().isEmpty()) {
                 letGo(replica);
             }
@@ -285,7 +277,7 @@ final class ClientCore implements Connection.Owner {
         link.tick();
         sender.wake(elapsedMs.getAsLong());
         receding.drop();
-        letGo();
+        List.copyOf(leaving).forEach(this::letGoIfSent);
         replicas.values().forEach(Replica::expire);
         flush();
     }

@@ -66,7 +66,8 @@ final class OpenMap {
     /** Shows a write that is not confirmed. */
     void lay(String key, Delta write) {
         barred = Optional.empty();
-        replicas.forEach(replica -> replica.lay(key, write));
+        Optional<Cell> known = replicas.stream().anyMatch(Replica::isSelection) ? known(key) : Optional.empty();
+        replicas.forEach(replica -> replica.lay(key, write, known));
     }
 
     /** Takes a write back, which is shown until the key is refreshed. */

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class Outbox {
     static final int BATCH_BYTES = 65_536;
 
     private final Map<Long, PendingOp> ops = new LinkedHashMap<>();
+    private final Map<OpenMap, Integer> countByMap = new HashMap<>();
     /** May name some that are no longer. */
     private final Deque<PendingOp> unsent = new ArrayDeque<>();
     /** Unsent, and behind others of which it is not known what became. */
@@ -54,6 +56,11 @@ final class Outbox {
         return Collections.unmodifiableCollection(ops.values());
     }
 
+    /** Whether it has a write to a map. */
+    boolean concerns(OpenMap map) {
+        return countByMap.containsKey(map);
+    }
+
     long newId() {
         return nextId++;
     }
@@ -66,6 +73,7 @@ final class Outbox {
     void add(PendingOp op) {
         take(bytesOf(op));
         ops.put(op.id, op);
+        countByMap.merge(op.replica.map(), 1, Integer::sum);
         bases.add(op);
         unsent.add(op);
     }
@@ -168,7 +176,9 @@ final class Outbox {
     /** The write is done, one way or the other. */
     void remove(PendingOp op) {
         become(op, State.DONE);
-        ops.remove(op.id);
+        if (ops.remove(op.id) != null) {
+            countByMap.computeIfPresent(op.replica.map(), (map, count) -> count > 1 ? count - 1 : null);
+        }
         bases.remove(op);
         bytes -= bytesOf(op);
     }

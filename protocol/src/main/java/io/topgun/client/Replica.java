@@ -262,9 +262,15 @@ final class Replica {
 
     /** Shows a delta that is not confirmed. */
     void lay(String key, Delta delta) {
+        lay(key, delta, map.known(key));
+    }
+
+    /** The same with what {@link OpenMap#known} gives, which takes a look at all replicas. */
+    void lay(String key, Delta delta, Optional<Cell> known) {
         Optional<Cell> before = cell(key);
         overlay.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(delta);
-        Optional<Cell> under = before.or(() -> underNext(key));
+        Optional<Cell> under =
+                before.or(() -> Optional.ofNullable(merged.get(key))).or(() -> known.filter(cell -> isSelection()));
         cover(
                 key,
                 under.map(cell -> Kinds.merge(cell, cell instanceof ValueCell ? delta.asValue() : delta.cell()))
@@ -314,10 +320,14 @@ final class Replica {
         show(key, before);
     }
 
-    private void confirmed(String key, Optional<Cell> before, Optional<Cell> after) {
+    private void confirmed(String key, Optional<Cell> before, Optional<Cell> after, Optional<Cell> delta) {
         // What is written from now on is later than what is here.
         after.ifPresent(clock::observe);
-        replaced(key, before, after);
+        if (delta.isPresent() && !isSelection() && merged.containsKey(key)) {
+            replaced(key, Optional.empty(), delta); // what is shown has the rest, which may be a large set
+        } else {
+            replaced(key, before, after);
+        }
         map.onReplaced(this, key, before, after);
     }
 

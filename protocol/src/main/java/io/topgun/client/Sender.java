@@ -368,4 +368,9 @@ final class Sender {
         live = false;
         refuse(all(op -> true), why);
     }
+
+    /** Whether a write to a map is not done. */
+    boolean isWaiting(OpenMap map) {
+        return outbox.concerns(map);
+    }
 }

@@ -51,7 +51,8 @@ public final class Slice {
     /** Told when the cell of a key is another one, or none. */
     @FunctionalInterface
     public interface Observer {
-        void replaced(String key, Optional<Cell> before, Optional<Cell> after);
+        /** With the delta, if that is all that has come to the cell before. */
+        void replaced(String key, Optional<Cell> before, Optional<Cell> after, Optional<Cell> delta);
     }
 
     /** The codec may be that of other slices, too, which the same thread changes. */
@@ -63,7 +64,7 @@ public final class Slice {
 
     /** Whose changes nobody need be told. */
     public Slice() {
-        this(new CellCodec(), (key, before, after) -> {}, Optional.empty());
+        this(new CellCodec(), (key, before, after, delta) -> {}, Optional.empty());
     }
 
     public int size() {
@@ -130,7 +131,7 @@ public final class Slice {
         }
         Cell merged = Kinds.merge(held.cell, cell);
         if (merged != held.cell) {
-            put(key, merged);
+            put(key, merged, Optional.of(cell));
         }
     }
 
@@ -146,6 +147,10 @@ public final class Slice {
 
     /** Replaces the cell of a key, whatever it was. */
     public void put(String key, Cell cell) {
+        put(key, cell, Optional.empty());
+    }
+
+    private void put(String key, Cell cell, Optional<Cell> delta) {
         if (departed.isPresent()) {
             if (!departed.get().isSelected(cell)) {
                 departed.get().put(key, get(key), cell);
@@ -156,7 +161,7 @@ public final class Slice {
             departed.get().remove(key);
         }
         Held before = cells.put(key, new Held(cell));
-        observer.replaced(key, Optional.ofNullable(before).map(held -> held.cell), Optional.of(cell));
+        observer.replaced(key, Optional.ofNullable(before).map(held -> held.cell), Optional.of(cell), delta);
     }
 
     public void putAll(List<Entry> entries) {
@@ -166,7 +171,7 @@ public final class Slice {
     public void remove(String key) {
         Held before = cells.remove(key);
         if (before != null) {
-            observer.replaced(key, Optional.of(before.cell), Optional.empty());
+            observer.replaced(key, Optional.of(before.cell), Optional.empty(), Optional.empty());
         }
     }
 

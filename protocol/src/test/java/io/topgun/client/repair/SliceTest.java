@@ -16,7 +16,8 @@ class SliceTest {
     /** As where many are changed at once while a large chunk is on its way from another node. */
     @Test
     void shouldBringBackNoneOfManyThatHaveLeftWhenAnOlderChunkComesBehind() {
-        Slice slice = new Slice(new CellCodec(), (key, before, after) -> {}, Selection.of("m?{\"list\":\"todo\"}"));
+        Slice slice =
+                new Slice(new CellCodec(), (key, before, after, delta) -> {}, Selection.of("m?{\"list\":\"todo\"}"));
         List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
         keys.forEach(key -> slice.merge(key, FieldsCell.delete(Stamp.of(2, 0, "w"))));
         FieldsCell todo = FieldsCell.set(
