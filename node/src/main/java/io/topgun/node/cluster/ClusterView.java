@@ -108,11 +108,27 @@ public record ClusterView(
         return partitions(partition -> count(partition, ReplicaState.LIVE::equals) == 0) == 0;
     }
 
-    /** Whether every partition is live on a node that stays: what nodes have that stop together is no memory of who had it. */
+    /**
+     * Whether every partition is live on a node that stays and answers. What nodes have that stop together is no memory of who had it; nor is
+     * what one sees that ends beyond a cut, which would wait for the others at its next start as if it had handed over to them.
+     */
     public boolean isLasting() {
-        return partitions(partition -> nodes.stream()
-                        .noneMatch(node -> !node.isLeaving() && node.replicas().of(partition) == ReplicaState.LIVE))
+        List<NodeInfo> staying = nodes.stream()
+                .filter(node -> !node.isLeaving() && node.isReachable())
+                .toList();
+        return partitions(partition ->
+                        staying.stream().noneMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE))
                 == 0;
+    }
+
+    /**
+     * Whether its {@link #memory} is to replace the last one. Of a node that is no member any more only if it leaves in order: the replicas of
+     * one that is downed stop before its shutdown begins, and have handed nothing over.
+     *
+     * @param isDowned whether a shutdown has begun for that reason
+     */
+    public boolean isToBeRemembered(boolean isDowned) {
+        return (isComplete || (own().isLeaving() && !isDowned)) && isLasting();
     }
 
     /**

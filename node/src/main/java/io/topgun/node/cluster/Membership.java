@@ -101,9 +101,9 @@ public final class Membership {
     }
 
     /** A cluster that is not whole says nothing of who has the rest: all nodes were stopped, say, and some are still to come. */
-    private static void keepMembers(Seeds seeds, Directory directory) {
+    private void keepMembers(Seeds seeds, Directory directory) {
         ClusterView view = directory.view(); // as it is by now: what is written later is not older
-        if (!view.isLasting()) {
+        if (!view.isToBeRemembered(isDowned())) {
             return;
         }
         Map<String, Replicas> members = new TreeMap<>();

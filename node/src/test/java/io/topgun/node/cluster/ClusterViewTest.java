@@ -3,12 +3,18 @@ package io.topgun.node.cluster;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Partitions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
     private static NodeInfo node(String name) {
-        return new NodeInfo(new NodeId(name, 1), 1, 1, "", true, false, Replicas.NONE);
+        return node(name, ReplicaState.ABSENT);
+    }
+
+    private static NodeInfo node(String name, ReplicaState all) {
+        Replicas replicas = Replicas.parse(String.valueOf(all.letter()).repeat(Partitions.COUNT));
+        return new NodeInfo(new NodeId(name, 1), 1, 1, "", true, false, replicas);
     }
 
     /** Where all disks hang at once a client is no better off elsewhere. */
@@ -29,5 +35,23 @@ class ClusterViewTest {
         NodeInfo self = node("self");
         assertFalse(new ClusterView(self.id(), List.of(self, node("other"))).isFull());
         assertTrue(new ClusterView(self.id(), List.of(self, node("other").full(true))).isFull());
+    }
+
+    @Test
+    void shouldNotBeRememberedWhenOwnReplicasStopBeyondACut() {
+        NodeInfo self = node("self", ReplicaState.STORED);
+        NodeInfo other = node("other", ReplicaState.LIVE);
+        assertTrue(new ClusterView(self.id(), List.of(self, other)).isLasting());
+        assertFalse(new ClusterView(self.id(), List.of(self, other.reachable(false))).isLasting());
+    }
+
+    @Test
+    void shouldBeRememberedByWhoIsNoMemberAnyMoreOnlyWhenItHasLeftInOrder() {
+        NodeInfo self = node("self", ReplicaState.STORED);
+        NodeInfo other = node("other", ReplicaState.LIVE);
+        assertFalse(new ClusterView(self.id(), List.of(self, other), false).isToBeRemembered(false));
+        ClusterView ending = new ClusterView(self.id(), List.of(self.leaving(), other), false);
+        assertFalse(ending.isToBeRemembered(true));
+        assertTrue(ending.isToBeRemembered(false));
     }
 }

@@ -269,7 +269,7 @@ final class SimulatedNodes {
         for (Machine machine : up) {
             ClusterView view = view(machine);
             machine.vacancies.observe(view, nowMs);
-            if (view.isLasting()) {
+            if (view.isToBeRemembered(false)) {
                 machine.members = view.memory();
             }
             machine.leftovers.recall(view, partition -> machine.state = ReplicaState.STORED);
