@@ -24,11 +24,11 @@ import java.util.TreeSet;
  * alike or something changed meanwhile, the bucket's cells are fetched, all of them. So they are at once where they are few, or where the
  * own cells are to be compared with them.
  */
-final class MapRepair {
+final class MapRepair implements Repair.Part {
     /** The greatest depth whose digests fit into one answer. */
     private static final int DEPTH_MAX = 3;
     /** So few cells are better fetched than told apart. */
-    private static final int FEW = 8;
+    static final int FEW = 8;
     /** Of a cell on the way, about: which is all that is needed to choose a depth. */
     private static final int CELL_BYTES = 64;
 
@@ -72,8 +72,8 @@ final class MapRepair {
         }
     }
 
-    /** What to ask next; empty if the map is done. */
-    Optional<PartitionReplica.Command> question(long tag, Repair.Asker asker) {
+    @Override
+    public Optional<PartitionReplica.Command> question(long tag, Repair.Asker asker) {
         if (!wanted.isEmpty()) {
             return Optional.of(new PartitionReplica.PickCells(
                     tag, map, depth, width(), someWanted(), asker.bytesMax(), asker.replyTo()));
@@ -94,7 +94,8 @@ final class MapRepair {
         return Optional.empty();
     }
 
-    Repair.Changes on(ReadReply answer, PartitionState own) {
+    @Override
+    public Repair.Changes on(ReadReply answer, PartitionState own) {
         return switch (answer) {
             case ReadReply.Digests told -> compare(told.digests(), own);
             case ReadReply.Keys told -> tellApart(told.buckets(), own);

@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import io.topgun.protocol.Entry;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * what {@link #next} says, hands each answer to {@link #on}, applies what comes of it, and asks for the next; {@code next} again repeats
  * a question whose answer was lost. Each is given the replica's state as it is. There is one question under way, and an answer to any other is passed over.
  *
- * <p>A pass goes through the maps that differ, as {@link MapRepair} does through one. The sibling's state was at some number, its
+ * <p>A pass goes through the maps that differ, by a {@link MapRepair} for each or as {@link WholeMaps}. The sibling's state was at some number, its
  * position, when it told the digests of its maps. At the end of the pass each of its cells of then, or what has become of it, is merged
  * here: the cells of a bucket came, or their digest, whole and no older than the position, is that of cells that are here. Cells only
  * grow, so all changes up to the position are merged, whatever changes meanwhile on either side. Only pruning may take a cell between
@@ -70,12 +71,27 @@ final class Repair {
         record Done(long seq) implements Next {}
     }
 
+    /** What is asked about some maps. */
+    sealed interface Part permits MapRepair, WholeMaps {
+        /** What to ask next; empty if it is done. */
+        Optional<PartitionReplica.Command> question(long tag, Asker asker);
+
+        /** Takes the answer to that. */
+        Changes on(ReadReply answer, PartitionState own);
+
+        /** The maps that are still to be compared when it is done. */
+        default List<Roots.Root> rest(PartitionState own) {
+            return List.of();
+        }
+    }
+
     private final Asker asker;
     private final Keep keep;
     /** The maps of the page that was told last which are still to be compared. */
     private final Queue<Roots.Root> differing = new ArrayDeque<>();
+    /** What comes before these; the first is under way. */
+    private final Queue<Part> parts = new ArrayDeque<>();
 
-    private Optional<MapRepair> map = Optional.empty();
     /** The first answer of this pass; null before it. */
     private @Nullable Roots first;
     /** The name behind which the next page of maps begins. */
@@ -106,15 +122,15 @@ final class Repair {
     }
 
     private PartitionReplica.Command question(PartitionState own) {
-        while (map.isPresent() || !differing.isEmpty()) {
-            if (map.isEmpty()) {
-                map = Optional.of(new MapRepair(differing.remove(), keep, frontierMs()));
+        while (!parts.isEmpty() || !differing.isEmpty()) {
+            if (parts.isEmpty()) {
+                parts.add(new MapRepair(differing.remove(), keep, frontierMs()));
             }
-            Optional<PartitionReplica.Command> question = map.get().question(tag, asker);
+            Optional<PartitionReplica.Command> question = parts.element().question(tag, asker);
             if (question.isPresent()) {
                 return question.get();
             }
-            map = Optional.empty();
+            differing.addAll(parts.remove().rest(own));
         }
         long[] buckets = own.bucketDigests();
         askedDigest = Roots.digest(buckets);
@@ -131,7 +147,7 @@ final class Repair {
 
     /** Takes the digests of maps. */
     Changes on(Roots roots, PartitionState own) {
-        if (!isAwaited(roots.tag()) || map.isPresent()) {
+        if (!isAwaited(roots.tag()) || !parts.isEmpty()) {
             return Changes.NONE;
         }
         next = Optional.empty();
@@ -166,11 +182,21 @@ final class Repair {
         if (first == null) {
             first = roots;
         }
+        List<Roots.Root> whole = new ArrayList<>();
         for (Roots.Root theirs : roots.roots()) {
             Roots.Root mine = Roots.root(own, theirs.map());
-            if (mine.digest() != theirs.digest()) {
+            if (mine.digest() == theirs.digest()) {
+                continue;
+            }
+            // FRESH has to know what the sibling lacks, which takes all of a bucket in one answer.
+            if (keep == Keep.ALL && mine.size() <= MapRepair.FEW) {
+                whole.add(theirs);
+            } else {
                 differing.add(new Roots.Root(theirs.map(), theirs.digest(), Math.max(mine.size(), theirs.size())));
             }
+        }
+        for (int i = 0; i < whole.size(); i += WholeMaps.MAPS_MAX) {
+            parts.add(new WholeMaps(whole.subList(i, Math.min(whole.size(), i + WholeMaps.MAPS_MAX)), roots.seq()));
         }
         if (keep == Keep.FRESH) {
             mapsMissingFrom(roots, own).forEach(name -> differing.add(Roots.root(own, name)));
@@ -187,13 +213,13 @@ final class Repair {
         return roots.more() ? missing.headSet(roots.roots().getLast().map(), false) : missing;
     }
 
-    /** Takes an answer about a map. */
+    /** Takes an answer about the cells of maps. */
     Changes on(ReadReply answer, PartitionState own) {
-        if (!isAwaited(answer.tag()) || map.isEmpty()) {
+        if (!isAwaited(answer.tag()) || parts.isEmpty()) {
             return Changes.NONE;
         }
         next = Optional.empty();
-        return map.get().on(answer, own);
+        return parts.element().on(answer, own);
     }
 
     /** Whether this tag is that of the question under way. */

@@ -2,8 +2,10 @@ package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Cell;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Entry;
 import java.util.List;
@@ -24,16 +26,16 @@ class ManyMapsTest {
     private static final int MAPS = 5_000;
     private static final int NEVER = Integer.MAX_VALUE;
 
-    private static Event everybodyWrites() {
+    private static Event everybodyWrites(long ms) {
         return Histories.merged(IntStream.range(0, MAPS)
-                .mapToObj(user -> new Entry("notes:" + user, "k", Histories.value(100, 1)))
+                .mapToObj(user -> new Entry("notes:" + user, "k", Histories.value(ms, 1)))
                 .toList());
     }
 
     private static Sides equalSides() {
         Sides sides = new Sides();
-        sides.apply(sides.source, everybodyWrites());
-        sides.apply(sides.own, everybodyWrites());
+        sides.apply(sides.source, everybodyWrites(100));
+        sides.apply(sides.own, everybodyWrites(100));
         return sides;
     }
 
@@ -86,7 +88,7 @@ class ManyMapsTest {
     @Test
     void shouldLookOnlyAtTheMapsThatHaveChanged() {
         Slices slices = new Slices(new CellCodec(), Histories.SIP);
-        everybodyWrites().entries().forEach(entry -> slices.merge(entry, 1, 0));
+        everybodyWrites(100).entries().forEach(entry -> slices.merge(entry, 1, 0));
         slices.merge(new Entry("notes:7", "k", Histories.value(200, 2)), 2, 0);
         slices.merge(new Entry("notes:3", "k", Histories.value(200, 2)), 3, 0);
         assertEquals(
@@ -115,5 +117,30 @@ class ManyMapsTest {
         assertEquals(Histories.content(sides.source), content);
         assertEquals(MAPS, content.size());
         assertTrue(sides.exchanges < 10, sides.exchanges + " exchanges");
+    }
+
+    @Test
+    void shouldTakeFewRoundTripsWhenAllDiffer() {
+        Sides sides = new Sides();
+        sides.apply(sides.own, everybodyWrites(100));
+        sides.apply(sides.source, everybodyWrites(200));
+        sides.repair(Repair.Keep.ALL, 1 << 18, NEVER, new Random(1));
+        assertEquals(Histories.content(sides.source), Histories.content(sides.own));
+        assertTrue(sides.exchanges < MAPS / 100, sides.exchanges + " exchanges");
+    }
+
+    /** An answer holds one change, and each map has moved to the end of the log before it is reached. */
+    @Test
+    void shouldGetAllMapsWhenTheyChangeFasterThanTheyAreRead() {
+        Sides sides = new Sides();
+        for (int round = 1; round <= 100; round++) {
+            Cell value = Histories.value(round, 1);
+            sides.live.add(() -> IntStream.range(0, 10)
+                    .forEach(user -> sides.apply(sides.source, Histories.merged("notes:" + user, "k", value))));
+        }
+        sides.live.remove().run();
+        sides.repair(Repair.Keep.ALL, 0, NEVER, new Random(1));
+        assertEquals(sides.source.maps(), sides.own.maps());
+        assertFalse(sides.live.isEmpty(), "it has waited for the writes to end");
     }
 }

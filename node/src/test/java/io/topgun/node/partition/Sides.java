@@ -129,6 +129,11 @@ final class Sides {
             case PartitionReplica.ReadKeys read -> reader.keys(read);
             case PartitionReplica.PickCells pick -> reader.cells(pick);
             case PartitionReplica.ReadBuckets read -> reader.buckets(read);
+            case PartitionReplica.Read read -> {
+                List<ReadReply> replies = new ArrayList<>();
+                reader.read(read, replies::add);
+                yield replies.getFirst();
+            }
             default -> throw new AssertionError("no question of a repair: " + question);
         };
         bytes += 40 + questionBytes(question) + answerBytes(answer);
@@ -142,6 +147,8 @@ final class Sides {
             case PartitionReplica.ReadKeys read -> 3L * read.buckets().size();
             case PartitionReplica.PickCells pick -> prefixBytes(pick.buckets(), pick.width());
             case PartitionReplica.ReadBuckets read -> 3L * read.buckets().size();
+            case PartitionReplica.Read read ->
+                read.maps().stream().mapToLong(map -> 1 + map.length()).sum();
             default -> 0;
         };
     }
@@ -157,6 +164,7 @@ final class Sides {
             case ReadReply.Keys told -> prefixBytes(told.buckets(), told.width());
             case ReadReply.Cells picked -> prefixBytes(picked.buckets(), picked.width()) + cellBytes(picked.entries());
             case ReadReply.Buckets fetched -> 3L * fetched.buckets().size() + cellBytes(fetched.entries());
+            case ReadReply.Chunk chunk -> cellBytes(chunk.entries());
             default -> throw new AssertionError("no answer to a repair: " + answer);
         };
     }

@@ -353,6 +353,7 @@ final class SimulatedReplicas {
     private void deliver(Message message, Machine machine) {
         Reader reader = new Reader(0, machine.state);
         NodeId back = message.from().info.id();
+        Consumer<ReadReply> reply = told -> answer(machine, back, new Replication.CellsTold(told));
         switch (message.command()) {
             case Replication.SiblingsChanged changed -> machine.take(new Replication.SiblingsChanged(view(machine)));
             case Replication told -> {
@@ -364,13 +365,11 @@ final class SimulatedReplicas {
             case PartitionReplica.Drain drain -> machine.turn(List.of());
             case PartitionReplica.ReadRoots read ->
                 answer(machine, back, new Replication.RootsTold(reader.roots(read)));
-            case PartitionReplica.ReadDigests read ->
-                answer(machine, back, new Replication.CellsTold(reader.digests(read)));
-            case PartitionReplica.ReadBuckets read ->
-                answer(machine, back, new Replication.CellsTold(reader.buckets(read)));
-            case PartitionReplica.ReadKeys read -> answer(machine, back, new Replication.CellsTold(reader.keys(read)));
-            case PartitionReplica.PickCells pick ->
-                answer(machine, back, new Replication.CellsTold(reader.cells(pick)));
+            case PartitionReplica.Read read -> reader.read(read, reply);
+            case PartitionReplica.ReadDigests read -> reply.accept(reader.digests(read));
+            case PartitionReplica.ReadBuckets read -> reply.accept(reader.buckets(read));
+            case PartitionReplica.ReadKeys read -> reply.accept(reader.keys(read));
+            case PartitionReplica.PickCells pick -> reply.accept(reader.cells(pick));
             default -> throw new AssertionError("not between replicas: " + message);
         }
     }
