@@ -211,7 +211,6 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         return ports.replicas().isBetterElsewhere(one.partition, one.apply)
                 && Sources.canReplicate(view, one.partition)
                 && next(one)
-                        .filter(node -> Sources.isLive(view, node, one.partition))
                         .filter(node -> !laggards.isSpared(mark(node), one.sentMs))
                         .isPresent();
     }
@@ -220,7 +219,9 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     private Optional<NodeId> next(InFlight one) {
         Optional<NodeId> spared = Optional.empty();
         for (NodeId node : writers.computeIfAbsent(one.partition, partition -> Sources.writers(view, partition))) {
-            if (one.tried.contains(node) || ports.peers().delay(node).ordinaryMs() >= givenUpAfterMs()) {
+            if (one.tried.contains(node)
+                    || ports.peers().delay(node).ordinaryMs() >= givenUpAfterMs()
+                    || isBetterElsewhere(one, node)) {
                 continue;
             }
             if (!laggards.isSpared(mark(node), one.sentMs)) {
@@ -229,6 +230,12 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             spared = spared.isPresent() ? spared : Optional.of(node);
         }
         return spared;
+    }
+
+    private boolean isBetterElsewhere(InFlight one, NodeId node) {
+        return !Sources.isLive(view, node, one.partition)
+                && one.apply.hasUpdate()
+                && Sources.canReplicate(view, one.partition);
     }
 
     private void onAnswered(Submit.Result answer) {

@@ -1,5 +1,6 @@
 package io.topgun.node.partition;
 
+import io.topgun.crdt.FieldsCell;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
@@ -52,6 +53,14 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
             }
         }
         return rest;
+    }
+
+    /**
+     * Whether a live replica should judge it. One that still copies would acknowledge an update of a key that holds a value, which is then lost
+     * ({@link Clash}); who has the value refuses it.
+     */
+    public boolean hasUpdate() {
+        return ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && !fields.hasBase());
     }
 
     /** Completes it with every operation refused for the same reason. */

@@ -1,6 +1,5 @@
 package io.topgun.node.partition;
 
-import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.protocol.ErrorCode;
@@ -100,13 +99,9 @@ public final class LocalReplicas {
                 .filter(replica -> apply.rows().isEmpty() || readable(partition).isPresent());
     }
 
-    /**
-     * Whether a live sibling should have these operations rather than the replica here. One that still copies would acknowledge an update of
-     * a key that holds a value, which is then lost ({@link Clash}); who has the value refuses it.
-     */
+    /** Whether a live sibling should have these operations rather than the replica here. */
     public boolean isBetterElsewhere(int partition, Apply apply) {
-        return readable.get(partition) == null
-                && apply.ops().stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && !fields.hasBase());
+        return readable.get(partition) == null && apply.hasUpdate();
     }
 
     /** Tells the replicas here that have other siblings in this view than in the one before; called by one at a time. */

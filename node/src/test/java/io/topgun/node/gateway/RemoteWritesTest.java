@@ -365,13 +365,22 @@ class RemoteWritesTest {
     @Test
     void shouldHaveAnUpdateSentAgainWhenTheLiveReplicasAreBusy() {
         CopyingReplica own = new CopyingReplica(replicas, PARTITION);
-        away.add("new");
-        writes.run(new RemoteWrites.Seen(view()));
         sendUpdate();
         for (int i = 0; i < 2; i++) {
             answer(sent.get(i), Level.REPLICATED, new Rejection(0, ErrorCode.OVERLOADED, ""));
         }
         assertEquals(List.of(), own.taken());
         assertEquals(List.of(ErrorCode.OVERLOADED), codes());
+    }
+
+    @Test
+    void shouldGiveAnUpdateToAnotherNodeThatCopiesOnlyWhenTooFewAreLive() {
+        sendUpdate();
+        tick(TIMEOUT_MS);
+        tick(TIMEOUT_MS);
+        assertEquals(Set.of("live1", "live2"), Set.copyOf(to()));
+        away.addAll(Set.of("live1", "live2"));
+        writes.run(new RemoteWrites.Seen(view()));
+        assertEquals("new", to().getLast());
     }
 }
