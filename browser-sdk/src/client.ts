@@ -207,7 +207,11 @@ export class TopGunClient implements Client {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#close();
+    if (!this.#closing) {
+      this.#closing = this.#close();
+      // Only now: a listener of the connection may close, too.
+      this.#link.dispatch('close');
+    }
     return this.#closing;
   }
 
@@ -235,7 +239,6 @@ export class TopGunClient implements Client {
     clearTimeout(this.#adoptTimer);
     this.#notices.close();
     this.#subscriptions.close();
-    this.#link.dispatch('close');
     await this.#storage.store;
     await waiting;
     await this.#sender.saved(true);

@@ -37,6 +37,17 @@ describe('a listener of the connection', () => {
     expect(calls).toBe(1);
   });
 
+  it('waits for the same end when it closes a client that closes', async () => {
+    const client = await live(connect());
+    let again: Promise<void> | undefined;
+    client.connection.subscribe(() => {
+      again = client.close();
+    });
+    const first = client.close();
+    expect(again).toBe(first);
+    await first;
+  });
+
   it('is told that it is live with its node, and without the error from before', async () => {
     let tries = 0;
     const client = connect({
