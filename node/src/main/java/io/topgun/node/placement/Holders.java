@@ -7,13 +7,14 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Who had each partition live when the cluster was last whole. After a stop of all nodes, or the loss of many, a partition goes on from
@@ -61,17 +62,23 @@ final class Holders {
 
     /** Whom partitions wait for, which they do for so long at most. */
     Awaited awaited(ClusterView view, OptionalLong leftMs) {
+        int[] unbrought = IntStream.range(0, Partitions.COUNT)
+                .filter(partition -> !isBrought(partition, view))
+                .toArray();
+        Map<String, Replicas> now = new HashMap<>();
+        view.nodes().forEach(node -> now.put(node.id().address(), node.replicas()));
         BitSet waiting = new BitSet();
-        for (int partition = 0; partition < Partitions.COUNT; partition++) {
-            waiting.set(partition, count(partition) > 0 && !isBrought(partition, view));
-        }
-        List<String> nodes = new ArrayList<>();
-        new TreeMap<>(last).forEach((address, had) -> {
-            if (waiting.stream().anyMatch(partition -> had.of(partition) == ReplicaState.LIVE)) {
-                nodes.add(NodeId.hostPort(address));
+        Set<String> nodes = new TreeSet<>();
+        last.forEach((address, had) -> {
+            Replicas has = now.getOrDefault(address, had);
+            for (int partition : unbrought) {
+                if (had.of(partition) == ReplicaState.LIVE && has.of(partition) != ReplicaState.HANDED_OVER) {
+                    waiting.set(partition);
+                    nodes.add(NodeId.hostPort(address));
+                }
             }
         });
-        return new Awaited(nodes, waiting.cardinality(), leftMs);
+        return new Awaited(List.copyOf(nodes), waiting.cardinality(), leftMs);
     }
 
     private boolean isBrought(int partition, ClusterView view) {
@@ -82,7 +89,8 @@ final class Holders {
     private boolean brings(NodeInfo node, int partition) {
         return switch (node.replicas().of(partition)) {
             case LIVE, RETURNING -> true;
-            case ABSENT, HANDED_OVER, STORED, NEW -> (!node.isLeaving() || node.isFaulty()) && had(node, partition);
+            case HANDED_OVER -> false;
+            case ABSENT, STORED, NEW -> (!node.isLeaving() || node.isFaulty()) && had(node, partition);
         };
     }
 

@@ -299,6 +299,7 @@ public final class Vacancies {
         int empty = 0;
         int here = 0;
         int returned = 0;
+        int parted = 0;
         int unread = 0;
         int handedOver = 0;
         boolean isLive = false;
@@ -312,11 +313,15 @@ public final class Vacancies {
             empty += state == ReplicaState.NEW ? 1 : 0;
             here += hadIt ? 1 : 0;
             returned += hadIt && !isRunning ? 1 : 0;
+            parted += hadIt && !isRunning && state == ReplicaState.HANDED_OVER ? 1 : 0;
             isLive |= state == ReplicaState.LIVE;
             isAboutToBe |= hadIt && state == ReplicaState.STORED;
             boolean isReadable = !isRunning && isOpen.test(node);
             unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
             handedOver += isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
+        }
+        if (running == empty && unread == 0) {
+            returned -= parted; // they were stopped behind this node, and none of their heirs is here
         }
         int wanted = Math.min(replicationFactor, hosts);
         boolean areSomeToCome =

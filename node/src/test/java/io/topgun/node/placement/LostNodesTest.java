@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -214,5 +215,19 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(2), missing());
         nodes.keySet().removeAll(Set.of(2, 3));
         assertEquals(Set.of(), missing(), "the first had it long ago");
+    }
+
+    /** The first was stopped, then the second. What that handed over may have got to the fourth, of which the first does not know. */
+    @ParameterizedTest
+    @CsvSource({"3, STORED", "4, STORED", "3, HANDED_OVER"})
+    void shouldWaitForAnHeirWhenNodesWereStoppedOneByOne(int next, ReplicaState brought) {
+        restarted(2, 3);
+        node(1, 2, false, ReplicaState.HANDED_OVER, -1);
+        node(2, 2, false, ReplicaState.HANDED_OVER, -1);
+        nowMs = GRACE_MS;
+        assertEquals(Set.of(), missing());
+        assertEquals(awaited(RECOVERY_MS - GRACE_MS, 3), vacancies.awaited());
+        node(next, 2, false, brought, -1);
+        assertFalse(missing().isEmpty());
     }
 }
