@@ -103,13 +103,15 @@ public final class Membership {
     /** A cluster that is not whole says nothing of who has the rest: all nodes were stopped, say, and some are still to come. */
     private void keepMembers(Seeds seeds, Directory directory) {
         ClusterView view = directory.view(); // as it is by now: what is written later is not older
-        if (!view.isToBeRemembered(isDowned())) {
-            return;
-        }
         Map<String, Replicas> members = new TreeMap<>();
         view.memory().forEach((address, replicas) -> members.put(NodeId.hostPort(address), replicas));
         try {
-            seeds.keep(members);
+            if (view.isToBeRemembered(isDowned())) {
+                seeds.keep(members);
+            } else {
+                members.remove(address()); // by which it knows whether it has moved
+                seeds.keepNew(members);
+            }
         } catch (UncheckedIOException e) {
             LOG.warn("The members are not kept for the next start: {}", e.getMessage());
         }

@@ -104,6 +104,19 @@ public final class Seeds {
         }
     }
 
+    /**
+     * Adds members that have nothing, as who replace lost ones, while who had what is to stay as it was kept. Without them this node might
+     * begin a second cluster at its next start, and they do not call one that has left.
+     */
+    synchronized void keepNew(Map<String, Replicas> members) {
+        Map<String, Replicas> now = new TreeMap<>(members);
+        now.values().retainAll(Set.of(Replicas.NONE));
+        now.putAll(kept);
+        if (!isFinal && !kept.isEmpty() && !now.equals(kept)) {
+            write(now, greater);
+        }
+    }
+
     private void write(Map<String, Replicas> members, Set<String> toJoin) {
         List<String> lines = new ArrayList<>(toJoin);
         members.forEach((member, replicas) -> lines.add(member + " " + replicas.letters()));

@@ -130,4 +130,15 @@ class SeedsTest {
         seeds().keep(members(SELF, SECOND));
         assertEquals(List.of(SELF, SECOND), seeds().order(SELF, List.of(), 0));
     }
+
+    /** One that brings a disk is a known one at another address, and is trusted only as long as it is not kept. */
+    @Test
+    void shouldAskWhoCameEmptyWhileItWaitedForOthers() {
+        Map<String, Replicas> before = members(SELF, SECOND);
+        seeds().keep(before);
+        Replicas brought = Replicas.NONE.with(0, ReplicaState.STORED);
+        seeds().keepNew(Map.of(SECOND, Replicas.NONE, THIRD, Replicas.NONE, "127.0.0.4:7101", brought));
+        assertEquals(List.of(SELF, SECOND, THIRD), seeds().order(SELF, List.of(), 0));
+        assertEquals(before.get(SECOND), seeds().kept().get(SECOND));
+    }
 }
