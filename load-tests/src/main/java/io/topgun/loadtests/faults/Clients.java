@@ -113,6 +113,10 @@ final class Clients implements AutoCloseable {
         require(history.awaitAcknowledgements(more, WRITES_WITHIN), "No acknowledgements any more");
     }
 
+    void awaitAcknowledgements(URI node, int more) throws InterruptedException {
+        require(history.awaitAcknowledgements(node, more, WRITES_WITHIN), "Too few acknowledgements of " + node);
+    }
+
     /** Whether some take locks, for which a majority of the nodes has to be there. */
     boolean wantLocks() {
         return wantLocks;

@@ -1,5 +1,6 @@
 package io.topgun.loadtests.faults;
 
+import io.topgun.loadtests.Status;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -57,6 +58,8 @@ public enum Fault {
     ISOLATED(3),
     /** The same for a minute. */
     ISOLATED_60(3),
+    /** The same until it has ended, has gone on alone and has taken writes again: its writers do not come back by themselves. */
+    ALONE(3),
     /** One is cut off, and lost with its disk before it is reached again: what it told as replicated must be elsewhere. */
     ISOLATED_WIPE(3),
     /** The machine of the node without seeds is off for a minute, and has closed no connection; sometimes it comes back with an empty disk. */
@@ -116,7 +119,7 @@ public enum Fault {
 
     /** Whether it measures how nodes come and go, so that no other may meanwhile. */
     boolean isAboutMembers() {
-        return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND;
+        return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND || this == ALONE;
     }
 
     /** Why it cannot be made with so many nodes on this machine; empty if it can. */
@@ -139,6 +142,10 @@ public enum Fault {
                     RESETS,
                     NARROW,
                     BEHIND -> Network.missing();
+            case ALONE ->
+                nodes > Status.REPLICAS
+                        ? Optional.of("none of " + nodes + " nodes has all partitions")
+                        : Network.missing();
             case SUSPENDED, OVERSLEPT -> Network.missing().or(Network::missingSettings);
             default -> Optional.empty();
         };

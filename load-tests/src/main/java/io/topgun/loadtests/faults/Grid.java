@@ -142,15 +142,25 @@ final class Grid implements AutoCloseable {
 
     private void awaitEach(Condition condition, long end) throws InterruptedException {
         for (Victim node : nodes) {
-            while (!condition.holdsFor(node)) {
-                if (node.hasFailed() || System.nanoTime() > end) {
-                    throw new IllegalStateException(
-                            node + (node.hasFailed() ? " ended by itself" : " is not ready after " + WHOLE_WITHIN)
-                                    + "\n" + output());
-                }
-                Thread.sleep(POLL_MS);
-            }
+            await(node, condition, end);
         }
+    }
+
+    private void await(Victim node, Condition condition, long end) throws InterruptedException {
+        while (!condition.holdsFor(node)) {
+            if (node.hasFailed() || System.nanoTime() > end) {
+                throw new IllegalStateException(
+                        node + (node.hasFailed() ? " ended by itself" : " is not ready after " + WHOLE_WITHIN) + "\n"
+                                + output());
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    /** Waits until a node has been downed, and its next run is ready. */
+    void awaitReadyAgain(Victim node) throws InterruptedException {
+        int before = node.downings();
+        await(node, it -> it.downings() > before && isReady(it), System.nanoTime() + WHOLE_WITHIN.toNanos());
     }
 
     boolean isReady(Victim node) throws InterruptedException {

@@ -35,6 +35,7 @@ final class History {
     /** The one disk that a write is on for sure, for as long as it is there. */
     static final class Disk {
         private boolean isLost;
+        private long acknowledged;
     }
 
     /** One write and whether it was acknowledged, and is to be found. */
@@ -80,6 +81,7 @@ final class History {
             deltas.put(op.delta(), disk);
         }
         acknowledged++;
+        disk.acknowledged++;
         time();
         notifyAll();
     }
@@ -171,6 +173,11 @@ final class History {
     /** Waits for so many more acknowledgements than now; false if time runs out, or a client is broken. */
     boolean awaitAcknowledgements(long more, Duration atMost) throws InterruptedException {
         return awaitMore(() -> acknowledged, more, atMost);
+    }
+
+    /** The same of one node. */
+    boolean awaitAcknowledgements(URI node, long more, Duration atMost) throws InterruptedException {
+        return awaitMore(() -> disk(node).acknowledged, more, atMost);
     }
 
     /** Waits for so many more refusals than now; false if time runs out, or a client is broken. */

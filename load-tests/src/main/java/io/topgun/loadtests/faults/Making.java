@@ -16,6 +16,7 @@ final class Making {
     /** Longer than a node waits for a sibling before it answers. */
     private static final int UNREPLICATED_MS = 3_000;
 
+    private static final int ALONE_ACKNOWLEDGEMENTS = 1_000;
     private static final int AWAY_MS = 45_000;
     /** Within some 3 s from then on both sides of a cut decide who goes on. */
     private static final int GIVEN_UP_FROM_MS = 7_000;
@@ -155,6 +156,7 @@ final class Making {
             case HALVES_9 -> halve(GIVEN_UP_FROM_MS + 4 * step.delayMs());
             case ISOLATED -> split(List.of(node), grid.others(node), step.holdMs());
             case ISOLATED_60 -> split(List.of(node), grid.others(node), ISOLATED_MS);
+            case ALONE -> leaveAlone(node);
             case ISOLATED_WIPE -> {
                 network.split(List.of(node), grid.others(node));
                 hold(UNREPLICATED_MS);
@@ -203,6 +205,18 @@ final class Making {
             case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS); // some partitions are on these alone
         }
         grid.awaitWhole();
+    }
+
+    private void leaveAlone(Victim node) throws InterruptedException {
+        long cutNanos = System.nanoTime();
+        network.split(List.of(node), grid.others(node));
+        grid.awaitReadyAgain(node);
+        figures.add("ready alone %,d ms after the cut"
+                .formatted(Duration.ofNanos(System.nanoTime() - cutNanos).toMillis()));
+        clients.settle();
+        clients.open(grid.addresses());
+        clients.awaitAcknowledgements(node.sync(), ALONE_ACKNOWLEDGEMENTS);
+        network.heal();
     }
 
     /** A minute: TCP tries again 51 and 102 s after a packet was lost, and the node is to be back between the two. */
