@@ -36,6 +36,7 @@ final class Outbox {
 
     static final int GATHERED_SNAPSHOTS_MAX = 12;
     private static final int GATHERED_ENTRIES_MAX = 256;
+    private static final int MERGED_IN_A_ROW_MAX = 256;
 
     private final IntSupplier frameBytes;
     private final int deltaBytesMax;
@@ -320,14 +321,7 @@ final class Outbox {
             frame.raw(message, 0, message.length);
             return;
         }
-        Map<Address, Cell> merged = new LinkedHashMap<>();
-        for (SharedDelta delta : run) {
-            for (Entry entry : ((Change.Merged) delta.change()).entries()) {
-                if (maps.contains(entry.map())) {
-                    merged.merge(new Address(entry.map(), entry.key()), entry.cell(), Kinds::merge);
-                }
-            }
-        }
+        Map<Address, Cell> merged = merged(run, maps);
         List<Entry> entries = new ArrayList<>(merged.size());
         merged.forEach((address, cell) -> entries.add(new Entry(address.map(), address.key(), cell)));
         MessageCodec.encode(
@@ -337,6 +331,26 @@ final class Outbox {
                         last.change().seq(),
                         entries),
                 frame);
+    }
+
+    /** Many by halves: a merge copies a set or a counter, which one by one would keep the event loop for the square of their number. */
+    private static Map<Address, Cell> merged(List<SharedDelta> run, Set<String> maps) {
+        if (run.size() > MERGED_IN_A_ROW_MAX) {
+            int half = run.size() / 2;
+            Map<Address, Cell> first = merged(run.subList(0, half), maps);
+            merged(run.subList(half, run.size()), maps)
+                    .forEach((address, cell) -> first.merge(address, cell, Kinds::merge));
+            return first;
+        }
+        Map<Address, Cell> merged = new LinkedHashMap<>();
+        for (SharedDelta delta : run) {
+            for (Entry entry : ((Change.Merged) delta.change()).entries()) {
+                if (maps.contains(entry.map())) {
+                    merged.merge(new Address(entry.map(), entry.key()), entry.cell(), Kinds::merge);
+                }
+            }
+        }
+        return merged;
     }
 
     /** Comparable, so that keys chosen to share a hash cost no more than a tree's search. */

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Stamp;
@@ -17,6 +19,7 @@ import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.partition.Cursor;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -246,5 +249,21 @@ class OutboxTest {
         outbox.add(pruned(3, 9, 1000));
         assertEquals(List.of(new Message.Frontier(3, 0, 9, 1000)), poll());
         assertTrue(outbox.isEmpty());
+    }
+
+    @Test
+    void shouldNotCopyACounterForEachShareWhenThousandsHaveGathered() {
+        int writers = 8_000;
+        Outbox roomy = new Outbox(() -> 1000, 1 << 20, () -> {});
+        for (int seq = 1; seq <= writers; seq++) {
+            roomy.add(change(3, seq, new Entry("m", "likes", CounterCell.share(Stamp.of(1, 0, "w" + seq), 1, 0))));
+        }
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        Optional<byte[]> frame = roomy.poll(MAP);
+        long bytesEach = (threads.getCurrentThreadAllocatedBytes() - before) / writers;
+        Message.Delta delta = (Message.Delta) messages(frame).getFirst();
+        assertEquals(writers, ((CounterCell) delta.entries().getFirst().cell()).value());
+        assertTrue(bytesEach < 20_000, bytesEach + " bytes for each share");
     }
 }
