@@ -57,12 +57,12 @@ final class MapRepair implements Repair.Part {
     /**
      * The repair of a map.
      *
-     * @param root of the map, with the size of the larger side
+     * @param size its cells on the larger side
      * @param frontierMs of the sibling
      */
-    MapRepair(Roots.Root root, Repair.Keep keep, long frontierMs) {
-        this.map = root.map();
-        this.size = root.size();
+    MapRepair(String map, int size, Repair.Keep keep, long frontierMs) {
+        this.map = map;
+        this.size = size;
         this.keep = keep;
         this.remains = new Remains(frontierMs);
         if (size <= FEW) {

@@ -124,7 +124,9 @@ final class Repair {
     private PartitionReplica.Command question(PartitionState own) {
         while (!parts.isEmpty() || !differing.isEmpty()) {
             if (parts.isEmpty()) {
-                parts.add(new MapRepair(differing.remove(), keep, frontierMs()));
+                Roots.Root told = differing.remove();
+                int size = Math.max(told.size(), own.size(told.map()));
+                parts.add(new MapRepair(told.map(), size, keep, frontierMs()));
             }
             Optional<PartitionReplica.Command> question = parts.element().question(tag, asker);
             if (question.isPresent()) {
@@ -192,7 +194,7 @@ final class Repair {
             if (keep == Keep.ALL && mine.size() <= MapRepair.FEW) {
                 whole.add(theirs);
             } else {
-                differing.add(new Roots.Root(theirs.map(), theirs.digest(), Math.max(mine.size(), theirs.size())));
+                differing.add(theirs);
             }
         }
         for (int i = 0; i < whole.size(); i += WholeMaps.MAPS_MAX) {
