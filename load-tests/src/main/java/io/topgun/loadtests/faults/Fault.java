@@ -117,7 +117,7 @@ public enum Fault {
         return this == WIPE || this == POWER_CUT;
     }
 
-    /** Whether it measures how nodes come and go, so that no other may meanwhile. */
+    /** Whether it times nodes that start or go, so that no other may meanwhile. */
     boolean isAboutMembers() {
         return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND || this == ALONE;
     }
@@ -149,6 +149,17 @@ public enum Fault {
             case SUSPENDED, OVERSLEPT -> Network.missing().or(Network::missingSettings);
             default -> Optional.empty();
         };
+    }
+
+    /** The same under a load. */
+    Optional<String> missing(int nodes, Load load) throws InterruptedException {
+        // Who wants REPLICATED of a node that is alone sends one frame again and again.
+        boolean isUnfit =
+                this == ALONE && (load.writers() < 2 * nodes || load.retention().isPresent());
+        return missing(nodes)
+                .or(() -> isUnfit
+                        ? Optional.of("it takes two writers for each node, and no retention")
+                        : Optional.empty());
     }
 
     /** All that so many nodes are enough for. */

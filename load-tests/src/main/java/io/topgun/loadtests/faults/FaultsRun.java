@@ -104,7 +104,7 @@ public final class FaultsRun {
     private Set<Fault> possible() throws InterruptedException {
         EnumSet<Fault> faults = EnumSet.copyOf(setup.faults());
         for (Fault fault : setup.faults()) {
-            Optional<String> missing = fault.missing(setup.nodes());
+            Optional<String> missing = fault.missing(setup.nodes(), setup.load());
             if (missing.isPresent()) {
                 faults.remove(fault);
                 out.println("skipped " + fault + ": " + missing.get());
