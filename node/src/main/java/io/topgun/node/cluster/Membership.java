@@ -100,7 +100,7 @@ public final class Membership {
         }
     }
 
-    /** A cluster that is not whole says nothing of who has the rest: all nodes were stopped, say, and some are still to come. */
+    /** Of a cluster that is not whole only who is new, as it says nothing of who has the rest: all nodes were stopped, say, and some are still to come. */
     private void keepMembers(Seeds seeds, Directory directory) {
         ClusterView view = directory.view(); // as it is by now: what is written later is not older
         Map<String, Replicas> members = new TreeMap<>();

@@ -105,8 +105,8 @@ public final class Seeds {
     }
 
     /**
-     * Adds members that have nothing, as who replace lost ones, while who had what is to stay as it was kept. Without them this node might
-     * begin a second cluster at its next start, and they do not call one that has left.
+     * Adds those of the members that are new and empty, and changes nothing else: what they get counts once the cluster is whole. Without
+     * their addresses this node might begin a second cluster at its next start, and nobody calls on a node that has left.
      */
     synchronized void keepNew(Map<String, Replicas> members) {
         Map<String, Replicas> now = new TreeMap<>(members);
