@@ -129,17 +129,19 @@ class ManyMapsTest {
         assertTrue(sides.exchanges < MAPS / 100, sides.exchanges + " exchanges");
     }
 
-    /** An answer holds one change, and each map has moved to the end of the log before it is reached. */
+    /** An answer holds the digests of all maps or one change, and each map has moved to the end of the log before it is reached. */
     @Test
     void shouldGetAllMapsWhenTheyChangeFasterThanTheyAreRead() {
         Sides sides = new Sides();
+        int bytesMax = 300;
+        String key = "k".repeat(bytesMax);
         for (int round = 1; round <= 100; round++) {
             Cell value = Histories.value(round, 1);
             sides.live.add(() -> IntStream.range(0, 10)
-                    .forEach(user -> sides.apply(sides.source, Histories.merged("notes:" + user, "k", value))));
+                    .forEach(user -> sides.apply(sides.source, Histories.merged("notes:" + user, key, value))));
         }
         sides.live.remove().run();
-        sides.repair(Repair.Keep.ALL, 0, NEVER, new Random(1));
+        sides.repair(Repair.Keep.ALL, bytesMax, NEVER, new Random(1));
         assertEquals(sides.source.maps(), sides.own.maps());
         assertFalse(sides.live.isEmpty(), "it has waited for the writes to end");
     }
