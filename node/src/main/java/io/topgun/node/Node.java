@@ -122,13 +122,13 @@ final class Node {
         storeDir = Path.of(settings.config().getString(RocksPersistence.CONFIG + ".dir"));
         incarnations = StoredPartitions.begin(store, storeDir.resolve("incarnations"));
         membership = new Membership(system);
-        directory = DistributedDirectory.start(system, self(membership.self(), store));
+        directory = DistributedDirectory.start(system, self(membership.self(), store), membership.lastSeen(seeds));
         troubles = new Troubles(store, clock, membership, directory);
         space = new DiskSpace(storeDir.toFile());
         if (isAnyPort) {
             port.keep(system.address().getPort().orElseThrow());
         }
-        vacancies = Vacancies.of(settings.cluster(), membership.lastSeen(seeds));
+        vacancies = Vacancies.of(settings.cluster(), directory::latestRoster);
         readiness = new Readiness(directory, settings.cluster().replicas(), vacancies::awaited);
         locks = Locks.of(system, directory, settings.dataDir().resolve("locks"), store.storeId());
     }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.topgun.client.FencedLock;
 import io.topgun.client.LiveMap;
 import io.topgun.client.TopGunClient;
-import io.topgun.crdt.Partitions;
 import io.topgun.protocol.Level;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -313,31 +312,6 @@ class ClusterIT {
             assertTrue(second.output().contains("the store is a copy of that of 127.0.0.1:"), second.output());
             // It could tell the others that it goes, and so had not to wait for that.
             assertFalse(second.output().contains("This node goes before"), second.output());
-        }
-    }
-
-    /** All were stopped, and another one had everything. */
-    @Test
-    @Tag("slow")
-    void shouldSayForWhomItWaitsAndThatItGoesOnWithoutThem() throws Exception {
-        int port = NodeProcess.freePort();
-        int clusterPort = NodeProcess.freePort();
-        Path members = Files.createDirectory(dir.resolve("1")).resolve("members");
-        Files.write(
-                members,
-                List.of(
-                        "127.0.0.1:" + clusterPort + " " + "-".repeat(Partitions.COUNT),
-                        "127.0.0.1:1 " + "L".repeat(Partitions.COUNT)));
-        String settings = "topgun { http.port = " + port + ", cluster { port = " + clusterPort
-                + ", recovery-timeout = 12s } }\npekko.cluster.seed-node-timeout = 1s";
-        try (NodeProcess node = NodeProcess.startOnConfiguredPort(dir.resolve("1"), settings, SMALL)) {
-            await().atMost(PATIENCE)
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> NodeProcess.get(port, "/health/ready")
-                            .body()
-                            .matches("0 of 271 partitions are live, 271 wait up to \\d+ s for 1 node\n"));
-            node.port();
-            assertTrue(node.output().contains("271 of 271 partitions go on without 127.0.0.1:1, "), node.output());
         }
     }
 

@@ -15,6 +15,7 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Readiness;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.locks.Locks;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +72,7 @@ class LeavingTest {
         Readiness readiness = new Readiness(new GivenDirectory(() -> view), 3, () -> Awaited.NOBODY);
         // It says nothing before it has seen that the other stays, which takes longer than this shutdown waits.
         readiness.whenDispensable(1).toCompletableFuture().join();
-        DistributedDirectory directory = DistributedDirectory.start(system, self);
+        DistributedDirectory directory = DistributedDirectory.start(system, self, Roster.NONE);
         Locks locks = Locks.of(system, directory, dir, self.storeId());
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         new Leaving(directory, membership, readiness, locks).addTo(shutdown, Duration.ofHours(1));

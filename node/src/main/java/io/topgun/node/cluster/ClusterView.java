@@ -2,10 +2,8 @@ package io.topgun.node.cluster;
 
 import io.topgun.crdt.Partitions;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -122,27 +120,13 @@ public record ClusterView(
     }
 
     /**
-     * Whether its {@link #memory} is to replace the last one. Of a node that is no member any more only if it leaves in order: the replicas of
+     * Whether the {@link Roster} is to be made of it. Of a node that is no member any more only if it leaves in order: the replicas of
      * one that is downed stop before its shutdown begins, and have handed nothing over.
      *
      * @param isDowned whether a shutdown has begun for that reason
      */
     public boolean isToBeRemembered(boolean isDowned) {
         return (isComplete || (own().isLeaving() && !isDowned)) && isLasting();
-    }
-
-    /**
-     * What to remember for a start behind a stop of all nodes: what each has that stays, by address, and this one, which knows by its own
-     * address whether the others still have theirs.
-     */
-    public Map<String, Replicas> memory() {
-        Map<String, Replicas> memory = new TreeMap<>();
-        for (NodeInfo node : nodes) {
-            if (!node.isLeaving() || node.id().equals(self)) {
-                memory.put(node.id().address(), node.replicas());
-            }
-        }
-        return memory;
     }
 
     /** How many partitions this is true of. */

@@ -24,6 +24,7 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.jspecify.annotations.Nullable;
 
 /** Hears of the cluster's nodes, and tells them of this one; gathers for a moment what changes at once, as at a start. */
 final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
@@ -60,7 +61,7 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
     private final ActorRef<Replicator.UpdateResponse<LWWMap<String, Told>>> spread;
 
     private final SelfUniqueAddress writer;
-    private boolean isToldAll;
+    private @Nullable Told toldAll;
     private boolean isSpreading;
 
     /**
@@ -107,7 +108,6 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
         switch (command) {
             case Tell tell -> {
                 members.self(tell.change().apply(members.self()));
-                isToldAll = false;
                 gather();
             }
             case Run run -> run.action().run();
@@ -122,7 +122,7 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
                 members.reachable(
                         NodeId.of(changed.event().member().uniqueAddress()),
                         changed.event() instanceof ClusterEvent.ReachableMember);
-                publish.accept(members); // others wait for an answer of that node
+                onDue(); // others wait for an answer of that node
             }
         }
         return this;
@@ -135,10 +135,11 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
     }
 
     private void onDue() {
+        members.remember();
         publish.accept(members);
-        if (!isToldAll && !isSpreading) {
-            isToldAll = true;
-            Told self = members.self();
+        Told self = members.self();
+        if (!self.equals(toldAll) && !isSpreading) {
+            toldAll = self;
             update(map -> map.put(writer, self.info().id().toString(), self));
         }
     }

@@ -3,6 +3,7 @@ package io.topgun.node.cluster;
 import io.topgun.node.vitals.Vitals;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -17,23 +18,31 @@ public final class DistributedDirectory implements Directory {
     private volatile Known known;
 
     /** What is known at one time. */
-    private record Known(ClusterView view, Map<NodeId, Told> told) {}
+    private record Known(ClusterView view, Map<NodeId, Told> told, Roster roster, boolean isRosterLatest) {
+        Known(Members members) {
+            this(
+                    members.view(),
+                    members.known(),
+                    members.roster(),
+                    members.roster().isLatest(members.rosters()));
+        }
+    }
 
-    private DistributedDirectory(ActorSystem<?> system, NodeInfo self) {
-        Members alone = new Members(Told.of(self));
-        known = new Known(alone.view(), alone.known());
+    private DistributedDirectory(ActorSystem<?> system, NodeInfo self, Roster roster) {
+        Members alone = new Members(Told.of(self), roster, new Membership(system)::isDowned);
+        known = new Known(alone);
         keeper = Vitals.of(system).start(DirectoryKeeper.create(alone, this::publish), "directory");
     }
 
-    /** The directory as a node sees it that is about to join. */
-    public static DistributedDirectory start(ActorSystem<?> system, NodeInfo self) {
-        return new DistributedDirectory(system, self);
+    /** The directory as a node sees it that is about to join, with the roster of its last run. */
+    public static DistributedDirectory start(ActorSystem<?> system, NodeInfo self, Roster roster) {
+        return new DistributedDirectory(system, self, roster);
     }
 
     /** Called by the keeper only, one call at a time. */
     private void publish(Members members) {
         Known before = known;
-        known = new Known(members.view(), members.known());
+        known = new Known(members);
         if (!known.equals(before)) {
             listeners.forEach(listener -> listener.accept(known.view()));
         }
@@ -42,6 +51,16 @@ public final class DistributedDirectory implements Directory {
     @Override
     public ClusterView view() {
         return known.view();
+    }
+
+    /** The roster as this node has it; listeners are told when it changes. */
+    Roster roster() {
+        return known.roster();
+    }
+
+    /** The same, but none while a member has a later one, which is about to come. Not older than a view that was taken before. */
+    public Optional<Roster> latestRoster() {
+        return Optional.of(known).filter(Known::isRosterLatest).map(Known::roster);
     }
 
     @Override

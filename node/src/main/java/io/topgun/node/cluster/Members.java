@@ -5,16 +5,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** What is known of the cluster: who is a member, who of them can be reached, what each has told of itself. */
 final class Members {
     private final Set<NodeId> members = new HashSet<>();
     private final Set<NodeId> unreachable = new HashSet<>();
     private final Map<NodeId, Told> told = new HashMap<>();
+    private final BooleanSupplier isDowned;
     private Told self;
+    private Roster roster;
 
-    Members(Told self) {
+    Members(Told self, Roster roster, BooleanSupplier isDowned) {
         this.self = self;
+        this.roster = roster;
+        this.isDowned = isDowned;
     }
 
     Told self() {
@@ -65,6 +70,26 @@ final class Members {
         Set<Integer> moving = new HashSet<>();
         known().values().forEach(node -> moving.addAll(node.moving()));
         return new ClusterView(self.info().id(), nodes, isComplete(), moving, isKnownToLeave());
+    }
+
+    /** Brings the roster up to what is known now, and with it what this node has to tell. */
+    void remember() {
+        ClusterView view = view();
+        Map<NodeId, Roster> others = rosters();
+        roster = roster.after(view, others, isDowned.getAsBoolean());
+        self = self.with(roster.toTell(view, others));
+    }
+
+    Roster roster() {
+        return roster;
+    }
+
+    /** What the other members tell of theirs. */
+    Map<NodeId, Roster> rosters() {
+        Map<NodeId, Roster> rosters = new HashMap<>();
+        known().forEach((node, told) -> rosters.put(node, told.roster()));
+        rosters.remove(self.info().id());
+        return rosters;
     }
 
     private boolean isKnownToLeave() {

@@ -3,12 +3,9 @@ package io.topgun.node.cluster;
 import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.vitals.Vitals;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,9 +63,9 @@ public final class Membership {
      *
      * @param isEmpty whether the disk has nothing of any partition
      */
-    public void join(ClusterSettings settings, Seeds seeds, Directory directory, boolean isEmpty) {
+    public void join(ClusterSettings settings, Seeds seeds, DistributedDirectory directory, boolean isEmpty) {
         boolean mayBeMissed = isEmpty && settings.port() != 0;
-        Set<String> known = new HashSet<>(lastSeen(seeds).keySet()); // who are not asked where it has given way
+        Set<String> known = new HashSet<>(lastSeen(seeds).had().keySet()); // who are not asked where it has given way
         Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed)
                 .forEach(asked -> known.add(asked.toString()));
         Vitals.of(system).start(Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands");
@@ -100,31 +97,20 @@ public final class Membership {
         }
     }
 
-    /** Of a cluster that is not whole only who is new, as it says nothing of who has the rest: all nodes were stopped, say, and some are still to come. */
-    private void keepMembers(Seeds seeds, Directory directory) {
+    private void keepMembers(Seeds seeds, DistributedDirectory directory) {
         ClusterView view = directory.view(); // as it is by now: what is written later is not older
-        Map<String, Replicas> members = new TreeMap<>();
-        view.memory().forEach((address, replicas) -> members.put(NodeId.hostPort(address), replicas));
+        boolean hasJoined = view.nodes().size() > 1 && view.isToBeRemembered(isDowned());
         try {
-            if (view.isToBeRemembered(isDowned())) {
-                seeds.keep(members);
-            } else {
-                members.remove(address()); // by which it knows whether it has moved
-                seeds.keepNew(members);
-            }
+            seeds.keep(directory.roster().by(NodeId::hostPort), hasJoined);
         } catch (UncheckedIOException e) {
             LOG.warn("The members are not kept for the next start: {}", e.getMessage());
         }
     }
 
-    /**
-     * What each member had, this node too, when the cluster was last seen whole, by the addresses that nodes have; nothing if this node had
-     * another address then, as the others may have now.
-     */
-    public Map<String, Replicas> lastSeen(Seeds seeds) {
-        Map<String, Replicas> members = new HashMap<>();
-        seeds.kept().forEach((member, replicas) -> members.put("pekko://" + system.name() + "@" + member, replicas));
-        return members.containsKey(self.address().toString()) ? members : Map.of();
+    /** The roster of the last run, by the addresses that nodes have; none if this node had another one then, as the others may have now. */
+    public Roster lastSeen(Seeds seeds) {
+        Roster kept = seeds.kept().by(member -> "pekko://" + system.name() + "@" + member);
+        return kept.had().containsKey(self.address().toString()) ? kept : Roster.NONE;
     }
 
     /** Why this node is in no cluster yet, in words; empty if it is in one. */

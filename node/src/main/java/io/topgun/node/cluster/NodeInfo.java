@@ -51,6 +51,11 @@ public record NodeInfo(
         return !fault.isEmpty() && !fault.equals(CONGESTED);
     }
 
+    /** Whether its store was made at this start and is still empty: what was at its address before is lost. */
+    public boolean hasNewDisk() {
+        return incarnation == 1 && replicas.equals(Replicas.NONE);
+    }
+
     /** Whether what waits for its disk, as a replica that starts, may wait for ever. */
     public boolean hangs() {
         return fault.equals(HANGS);

@@ -16,6 +16,10 @@ import java.util.TreeSet;
  */
 public final class Seeds {
     private final Path file;
+    /** Apart, as earlier versions take a file with other lines for damaged. */
+    private final Path generationFile;
+
+    private long generation;
     private Map<String, Replicas> kept = new TreeMap<>();
     /** The members of a cluster that this node has given way to, and has not joined yet; in the file they are addresses alone. */
     private Set<String> greater = new TreeSet<>();
@@ -29,6 +33,8 @@ public final class Seeds {
      */
     public Seeds(Path file) {
         this.file = file;
+        this.generationFile = file.resolveSibling(file.getFileName() + "-generation");
+        this.generation = generation(generationFile);
         for (String line : TextFile.read(file)) {
             String[] parts = line.split(" ", 2);
             try {
@@ -46,6 +52,12 @@ public final class Seeds {
         }
     }
 
+    /** The first where it is not known: then what any other node has kept counts for more. */
+    private static long generation(Path file) {
+        String text = String.join("", TextFile.read(file));
+        return text.matches("[1-9][0-9]{0,17}") ? Long.parseLong(text) : 1;
+    }
+
     /** Whether this node has been in a cluster, or has met one. */
     public synchronized boolean knowsOthers() {
         return !kept.isEmpty() || !greater.isEmpty();
@@ -56,9 +68,9 @@ public final class Seeds {
         return !greater.isEmpty() || kept.keySet().stream().anyMatch(member -> !member.equals(self));
     }
 
-    /** What each member had, this node too, as {@code host:port}, when the cluster was last seen whole. */
-    public synchronized Map<String, Replicas> kept() {
-        return Map.copyOf(kept);
+    /** The roster, by {@code host:port}. */
+    synchronized Roster kept() {
+        return new Roster(generation, kept);
     }
 
     /**
@@ -92,28 +104,22 @@ public final class Seeds {
     }
 
     /**
-     * Keeps the members that there are now. Who sees itself only, as on its way in or out, keeps the others it had; and adds
-     * no address of its own to theirs, which may be another at each start.
+     * Keeps a roster, by {@code host:port}, unless it is none: a node at a new address still has to ask those that it knew.
+     *
+     * @param hasJoined whether this node is in a whole cluster with others, and so needs to look for no greater one
      */
-    public synchronized void keep(Map<String, Replicas> members) {
-        Map<String, Replicas> now = new TreeMap<>(members.size() <= 1 ? kept : members);
-        members.forEach(now::replace);
-        Set<String> toJoin = members.size() <= 1 ? greater : Set.of();
-        if (!isFinal && !(now.equals(kept) && toJoin.equals(greater))) {
-            write(now, toJoin);
+    synchronized void keep(Roster roster, boolean hasJoined) {
+        if (isFinal || roster.had().isEmpty()) {
+            return;
         }
-    }
-
-    /**
-     * Adds those of the members that are new and empty, and changes nothing else: what they get counts once the cluster is whole. Without
-     * their addresses this node might begin a second cluster at its next start, and nobody calls on a node that has left.
-     */
-    synchronized void keepNew(Map<String, Replicas> members) {
-        Map<String, Replicas> now = new TreeMap<>(members);
-        now.values().retainAll(Set.of(Replicas.NONE));
-        now.putAll(kept);
-        if (!isFinal && !kept.isEmpty() && !now.equals(kept)) {
-            write(now, greater);
+        Set<String> toJoin = hasJoined ? Set.of() : greater;
+        if (!roster.had().equals(kept) || !toJoin.equals(greater)) {
+            write(new TreeMap<>(roster.had()), toJoin);
+        }
+        // Second: behind a crash in between, old members must not pass for later ones.
+        if (roster.generation() != generation) {
+            TextFile.replace(generationFile, List.of(Long.toString(roster.generation())));
+            generation = roster.generation();
         }
     }
 

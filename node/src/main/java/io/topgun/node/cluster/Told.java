@@ -3,6 +3,7 @@ package io.topgun.node.cluster;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.topgun.crdt.Partitions;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -12,12 +13,15 @@ import java.util.Set;
  * @param slots the number of the replica slot of every partition that it runs, a dash where it runs none
  * @param moving see {@link ClusterView#moving}; none but of the node that coordinates the slots
  * @param leavers the nodes of which it knows that they leave; every move that it began before it knew is in {@code moving}, or over
+ * @param roster see {@link Roster#toTell}
  */
 record Told(
         NodeInfo info,
         String slots,
         Set<Integer> moving,
-        @JsonSetter(nulls = Nulls.AS_EMPTY) Set<NodeId> leavers) implements ClusterMessage {
+        @JsonSetter(nulls = Nulls.AS_EMPTY) Set<NodeId> leavers,
+        Roster roster)
+        implements ClusterMessage {
     /** Of a partition of which no slot runs. */
     static final int NO_SLOT = -1;
 
@@ -29,10 +33,11 @@ record Told(
         }
         moving = Set.copyOf(moving);
         leavers = Set.copyOf(leavers);
+        roster = Objects.requireNonNullElse(roster, Roster.NONE); // as an earlier version tells it
     }
 
     static Told of(NodeInfo info) {
-        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of(), Set.of());
+        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of(), Set.of(), Roster.NONE);
     }
 
     Told with(int partition, ReplicaState state) {
@@ -42,19 +47,23 @@ record Told(
     Told with(int partition, int slot) {
         StringBuilder changed = new StringBuilder(slots);
         changed.setCharAt(partition, slot == NO_SLOT ? NONE : Character.forDigit(slot, Character.MAX_RADIX));
-        return new Told(info, changed.toString(), moving, leavers);
+        return new Told(info, changed.toString(), moving, leavers, roster);
     }
 
     Told with(NodeInfo changed) {
-        return new Told(changed, slots, moving, leavers);
+        return new Told(changed, slots, moving, leavers, roster);
+    }
+
+    Told with(Roster changed) {
+        return new Told(info, slots, moving, leavers, changed);
     }
 
     Told moving(Set<Integer> partitions) {
-        return new Told(info, slots, partitions, leavers);
+        return new Told(info, slots, partitions, leavers, roster);
     }
 
     Told knowsLeavers(Set<NodeId> nodes) {
-        return new Told(info, slots, moving, nodes);
+        return new Told(info, slots, moving, nodes, roster);
     }
 
     /** The slot of the partition that it runs, -1 if it runs none. */

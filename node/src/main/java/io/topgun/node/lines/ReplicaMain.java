@@ -9,6 +9,7 @@ import io.topgun.node.cluster.DistributedDirectory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.InHand;
 import io.topgun.node.partition.Incarnations;
@@ -70,8 +71,8 @@ public final class ReplicaMain {
         system = ActorSystem.create(Behaviors.empty(), "topgun", settings.config());
         Cluster cluster = Cluster.get(system);
         NodeId self = NodeId.of(cluster.selfMember().uniqueAddress());
-        DistributedDirectory directory =
-                DistributedDirectory.start(system, new NodeInfo(self, 1, 1, "", true, false, Replicas.NONE));
+        DistributedDirectory directory = DistributedDirectory.start(
+                system, new NodeInfo(self, 1, 1, "", true, false, Replicas.NONE), Roster.NONE);
         cluster.manager().tell(Join.create(cluster.selfMember().address()));
         InHand inHand = new InHand();
         ReplicaPorts ports = new ReplicaPorts(
@@ -94,7 +95,7 @@ public final class ReplicaMain {
                         replicaSettings,
                         ports,
                         directory,
-                        Vacancies.of(settings.cluster(), Map.of())),
+                        Vacancies.of(settings.cluster(), directory::latestRoster)),
                 "slot-keeper",
                 Props.empty());
         for (int i = 0; i < connectionCount; i++) {

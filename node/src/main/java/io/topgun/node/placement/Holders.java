@@ -7,13 +7,16 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Roster;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -21,14 +24,18 @@ import java.util.stream.IntStream;
  * what they have: other disks may have an older copy, from before it was moved.
  */
 final class Holders {
+    private final Supplier<Optional<Roster>> roster;
     /** Never changed once it is here. */
     private volatile Map<String, Replicas> last;
-    /** Whether that is of this run: what a disk remembers may be older than what other nodes do. */
+    /** Whether that is of this run: what a disk remembers may be older than what nodes do that are still to come. */
     private volatile boolean isSeen;
 
-    /** @param last what each node had, by address; nothing if that is not known */
-    Holders(Map<String, Replicas> last) {
-        this.last = Map.copyOf(last);
+    private boolean isBehind;
+
+    /** @param roster which counts until this node has seen for itself; none while a later one is still to be told */
+    Holders(Supplier<Optional<Roster>> roster) {
+        this.roster = roster;
+        this.last = roster.get().orElse(Roster.NONE).had();
     }
 
     /** What each node had, by address. */
@@ -36,7 +43,7 @@ final class Holders {
         return last;
     }
 
-    /** Takes note of who has what, if that is all. */
+    /** Takes note of who has what, if that is all; else of whose disk is lost, and of what others remember. */
     void observe(ClusterView view) {
         if (view.isComplete() && view.isLasting()) {
             Map<String, Replicas> now = new HashMap<>(last);
@@ -44,7 +51,22 @@ final class Holders {
             view.nodes().forEach(node -> now.put(node.id().address(), node.replicas()));
             last = now;
             isSeen = true;
+        } else if (isSeen) {
+            Map<String, Replicas> now = new HashMap<>(last);
+            view.nodes().stream()
+                    .filter(NodeInfo::hasNewDisk)
+                    .forEach(node -> now.put(node.id().address(), Replicas.NONE));
+            last = now;
+        } else {
+            Optional<Roster> latest = roster.get();
+            latest.ifPresent(known -> last = known.had());
+            isBehind = latest.isEmpty();
         }
+    }
+
+    /** Whether another member knows better, and is about to tell. */
+    boolean isBehind() {
+        return isBehind && !isSeen;
     }
 
     /** Whether what a node has of a partition counts; of a node that is not remembered, as its address is new, all that is on its disk. */
@@ -58,6 +80,16 @@ final class Holders {
     /** Whether it is sure that what a node has of a partition does not count. Safe to be asked from any thread. */
     boolean isOutdated(NodeInfo node, int partition) {
         return isSeen && !had(node, partition);
+    }
+
+    /** Those whose unread copy does not count, if there is one that does. Safe to be asked from any thread. */
+    List<NodeInfo> superseded(int partition, ClusterView view) {
+        List<NodeInfo> unread = view.nodes().stream()
+                .filter(node -> !node.isLeaving() && node.replicas().of(partition) == ReplicaState.STORED)
+                .toList();
+        List<NodeInfo> older =
+                unread.stream().filter(node -> !had(node, partition)).toList();
+        return older.size() < unread.size() ? older : List.of();
     }
 
     /** Whom partitions wait for, which they do for so long at most. */

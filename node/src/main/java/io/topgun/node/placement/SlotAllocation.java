@@ -41,12 +41,6 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     /** Where the slots that were taken from a node are to go. */
     private final Map<Slot, String> planned = new HashMap<>();
 
-    /** As {@link Vacancies#isWanted}. */
-    @FunctionalInterface
-    interface Demand {
-        boolean isWanted(int partition, ClusterView now, boolean isAsked);
-    }
-
     /**
      * A strategy.
      *
@@ -78,16 +72,13 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
             return noHome();
         }
         Map<String, Set<Slot>> held = held(current, now);
-        Map<String, ReplicaState> copies = new HashMap<>();
-        now.nodes()
-                .forEach(node -> copies.put(node.id().address(), node.replicas().of(slot.partition())));
         Placement placement = placement(now, Room.of(now));
         Optional<String> plan = target.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
         if (!demand.isWanted(slot.partition(), now, plan.isPresent() || current.containsKey(requester))) {
             return noHome();
         }
-        Optional<String> home = plan.or(() -> placement.home(slot, held, copies));
+        Optional<String> home = plan.or(() -> placement.home(slot, held, demand.copies(slot.partition(), now)));
         for (ActorRef region : current.keySet()) {
             if (home.filter(node(region)::equals).isPresent()) {
                 if (!current.containsKey(requester)) {

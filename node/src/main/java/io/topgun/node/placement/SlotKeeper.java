@@ -113,7 +113,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         this.regions = new SlotRegions(
                 context.getSystem(),
                 stripes,
-                stripe -> new SlotAllocation(address, stripe, replicas, directory::view, vacancies::isWanted),
+                stripe -> new SlotAllocation(address, stripe, replicas, directory::view, vacancies),
                 replica);
         ActorRef<Command> self = context.getSelf();
         CoordinatedShutdown.get(context.getSystem())
@@ -191,8 +191,8 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     }
 
     /**
-     * Of all keepers one acts, that of the first node that stays; rather one that has run before, as one with an empty disk does not know
-     * who had what, and would have partitions begin empty for which others are still to come.
+     * Of all keepers one acts, that of the first node that stays; rather one that has run before, as one with an empty disk keeps
+     * no places for those who are away, and is not told who had what by nodes of an earlier version.
      */
     static Optional<NodeInfo> acting(ClusterView view) {
         List<NodeInfo> staying = view.nodes().stream()

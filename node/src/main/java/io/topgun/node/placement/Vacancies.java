@@ -8,6 +8,7 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Room;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,10 +16,12 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -26,7 +29,7 @@ import java.util.stream.IntStream;
  * to come back with all it had, and copying all that elsewhere would be for nothing. But never for so long that a partition has one
  * replica only. None is started for which there is no {@link Room}, unless it is the only one or has a disk to read.
  */
-public final class Vacancies {
+public final class Vacancies implements Demand {
     /** Replicas of a partition below which nobody waits for one that is away. */
     private static final int URGENT = 2;
 
@@ -76,10 +79,10 @@ public final class Vacancies {
     /**
      * Those that a node sees which starts.
      *
-     * @param last what each node had when the cluster was last whole, by address; nothing if that is not known
+     * @param roster the latest of any member; none while that is still to be told
      */
-    public static Vacancies of(ClusterSettings settings, Map<String, Replicas> last) {
-        return new Vacancies(settings, new Holders(last), NodeClock.awakeMs());
+    public static Vacancies of(ClusterSettings settings, Supplier<Optional<Roster>> roster) {
+        return new Vacancies(settings, new Holders(roster), NodeClock.awakeMs());
     }
 
     Vacancies(ClusterSettings settings, Holders holders, long nowMs) {
@@ -162,7 +165,7 @@ public final class Vacancies {
      * @param openTo the nodes that take slots of a partition
      */
     List<Slot> missing(ClusterView view, IntFunction<Predicate<NodeInfo>> openTo, Slots slots) {
-        if (!hasHeardOfAll) {
+        if (!hasHeardOfAll || (isBroken && holders.isBehind())) {
             return List.of();
         }
         List<NodeInfo> staying =
@@ -209,13 +212,20 @@ public final class Vacancies {
                 && view.nodes().stream().allMatch(node -> node.isLeaving() || !runs(node, partition, slots));
     }
 
-    /**
-     * Whether a partition is to get another replica now, by the last look. Safe to be asked from any thread.
-     *
-     * @param isAsked whether that was decided before; it holds no more once all are gone that the replica was to read from, as it would be
-     *     live with nothing, or something old
-     */
-    boolean isWanted(int partition, ClusterView now, boolean isAsked) {
+    /** The disk of a node that was replaced comes behind that of a holder: whichever is read first is live with what it has. */
+    @Override
+    public Map<String, ReplicaState> copies(int partition, ClusterView now) {
+        Map<String, ReplicaState> copies = new HashMap<>(Demand.super.copies(partition, now));
+        if (!copies.containsValue(ReplicaState.LIVE)) {
+            holders.superseded(partition, now)
+                    .forEach(node -> copies.put(node.id().address(), ReplicaState.HANDED_OVER));
+        }
+        return copies;
+    }
+
+    /** By the last look. */
+    @Override
+    public boolean isWanted(int partition, ClusterView now, boolean isAsked) {
         return hasSource(partition, now) ? isAsked || lacking.get(partition) : beginning.get(partition);
     }
 
@@ -308,20 +318,20 @@ public final class Vacancies {
         for (NodeInfo node : staying) {
             ReplicaState state = node.replicas().of(partition);
             boolean isRunning = runs(node, partition, slots);
+            boolean isReadable = !isRunning && isOpen.test(node);
             boolean hadIt = holders.had(node, partition);
             running += isRunning ? 1 : 0;
             empty += state == ReplicaState.NEW ? 1 : 0;
             here += hadIt ? 1 : 0;
-            returned += hadIt && !isRunning ? 1 : 0;
-            parted += hadIt && !isRunning && state == ReplicaState.HANDED_OVER ? 1 : 0;
+            returned += hadIt && isReadable ? 1 : 0;
+            parted += hadIt && isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
             isLive |= state == ReplicaState.LIVE;
             isAboutToBe |= hadIt && state == ReplicaState.STORED;
-            boolean isReadable = !isRunning && isOpen.test(node);
             unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
             handedOver += isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
         }
-        if (running == empty && unread == 0) {
-            returned -= parted; // they were stopped behind this node, and none of their heirs is here
+        if ((running == empty && unread == 0) || (isAboutToBe && !isLive)) {
+            returned -= parted; // they were stopped behind this node: an heir of theirs goes first
         }
         int wanted = Math.min(replicationFactor, hosts);
         boolean areSomeToCome =

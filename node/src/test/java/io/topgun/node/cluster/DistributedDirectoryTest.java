@@ -47,7 +47,9 @@ class DistributedDirectoryTest {
                 """);
         NodeId id = NodeId.of(Cluster.get(system).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
-                system, new NodeInfo(id, number, 1, "http://127.0.0." + number, true, false, Replicas.NONE));
+                system,
+                new NodeInfo(id, number, 1, "http://127.0.0." + number, true, false, Replicas.NONE),
+                Roster.NONE);
         ConcurrentMap<NodeId, NodeInfo> heard = new ConcurrentHashMap<>();
         directory.listen(view -> {
             heard.keySet().retainAll(view.nodes().stream().map(NodeInfo::id).toList());

@@ -87,8 +87,8 @@ class IslandsTest {
 
     private Directory join(ActorSystem<Object> node, ActorSystem<Object> other, Set<String> known) {
         NodeId id = NodeId.of(Cluster.get(node).selfMember().uniqueAddress());
-        DistributedDirectory directory =
-                DistributedDirectory.start(node, new NodeInfo(id, id.uid(), 1, "", true, false, Replicas.NONE));
+        DistributedDirectory directory = DistributedDirectory.start(
+                node, new NodeInfo(id, id.uid(), 1, "", true, false, Replicas.NONE), Roster.NONE);
         node.systemActorOf(Islands.create(directory, known, greater::addAll), "islands", Props.empty());
         Cluster.get(node)
                 .manager()

@@ -14,7 +14,7 @@ class MembersTest {
     private static final NodeId B = new NodeId("pekko://topgun@127.0.0.2:7270", 2);
     private static final NodeId B_AGAIN = new NodeId(B.address(), 3);
 
-    private final Members members = new Members(told(A));
+    private final Members members = new Members(told(A), Roster.NONE, () -> false);
 
     private static Told told(NodeId id) {
         return Told.of(new NodeInfo(id, id.uid(), 1, "http://node", true, false, Replicas.NONE));
@@ -119,6 +119,7 @@ class MembersTest {
         assertEquals(
                 Set.of(true),
                 Set.of(running.with(running.info().leaving()).info().isLeaving()));
-        assertThrows(IllegalArgumentException.class, () -> new Told(running.info(), "--", Set.of(), Set.of()));
+        assertThrows(
+                IllegalArgumentException.class, () -> new Told(running.info(), "--", Set.of(), Set.of(), Roster.NONE));
     }
 }

@@ -23,12 +23,12 @@ class SeedsTest {
     private Path directory;
 
     /** A cluster in which each node has the partition of its number. */
-    private static Map<String, Replicas> members(String... addresses) {
+    private static Roster members(String... addresses) {
         Map<String, Replicas> members = new HashMap<>();
         for (String address : addresses) {
             members.put(address, Replicas.NONE.with(members.size(), ReplicaState.LIVE));
         }
-        return members;
+        return new Roster(7, members);
     }
 
     private Seeds seeds() {
@@ -36,9 +36,9 @@ class SeedsTest {
     }
 
     @Test
-    void shouldFindTheOthersAgainWhenItSawNobodyAsItLeftOrCame() {
-        seeds().keep(members(SELF, SECOND, THIRD));
-        seeds().keep(members(SELF));
+    void shouldFindTheOthersAgainWhenItWasAloneAtAnotherAddress() {
+        seeds().keep(members(SELF, SECOND, THIRD), true);
+        seeds().keep(Roster.NONE, false);
         assertEquals(List.of(SELF, SECOND, THIRD), seeds().order(SELF, List.of(), 0));
     }
 
@@ -50,15 +50,15 @@ class SeedsTest {
 
     @Test
     void shouldKnowWhatEachHad() {
-        Map<String, Replicas> members = members(SELF, SECOND, THIRD);
-        seeds().keep(members);
+        Roster members = members(SELF, SECOND, THIRD);
+        seeds().keep(members, true);
         assertEquals(members, seeds().kept());
     }
 
     /** What does not say who had what would end the keeper of slots, again and again. */
     @Test
     void shouldNameAFileThatIsDamaged() throws IOException {
-        seeds().keep(members(SELF, SECOND));
+        seeds().keep(members(SELF, SECOND), true);
         Path file = directory.resolve("members");
         Files.writeString(file, Files.readString(file).replace('L', 'M'));
         String why = String.valueOf(
@@ -67,30 +67,16 @@ class SeedsTest {
     }
 
     @Test
-    void shouldKeepNothingOfANodeThatWasAlwaysAlone() {
-        seeds().keep(members(SELF));
-        assertEquals(Map.of(), seeds().kept());
-    }
-
-    /** It would ask each of them at its next start, and give each the time to come back. */
-    @Test
-    void shouldNotGatherItsOwnAddressesWhenItIsAloneOnAnotherPortEachTime() {
-        seeds().keep(members(SELF, SECOND));
-        seeds().keep(members("127.0.0.1:7102"));
-        assertEquals(members(SELF, SECOND), seeds().kept());
-    }
-
-    @Test
-    void shouldKnowWhatItHasItselfWhenItIsLeftAlone() {
-        seeds().keep(members(SECOND, SELF));
-        seeds().keep(members(SELF));
-        assertEquals(members(SELF).get(SELF), seeds().kept().get(SELF));
+    void shouldTakeTheMembersThatAnEarlierVersionKeptForTheFirstGeneration() throws IOException {
+        seeds().keep(members(SELF, SECOND), true);
+        Files.delete(directory.resolve("members-generation"));
+        assertEquals(new Roster(1, members(SELF, SECOND).had()), seeds().kept());
     }
 
     @Test
     void shouldForgetAMemberThatIsGone() {
-        seeds().keep(members(SELF, SECOND, THIRD));
-        seeds().keep(members(SELF, THIRD));
+        seeds().keep(members(SELF, SECOND, THIRD), true);
+        seeds().keep(members(SELF, THIRD), true);
         assertEquals(List.of(SELF, THIRD), seeds().order(SELF, List.of(), 0));
     }
 
@@ -102,7 +88,7 @@ class SeedsTest {
 
     @Test
     void shouldBeginInItsTurnWhenNobodyComesBackOfThoseItWasWith() {
-        seeds().keep(members(SELF, SECOND, THIRD));
+        seeds().keep(members(SELF, SECOND, THIRD), true);
         List<String> told = List.of(SECOND, THIRD);
         assertEquals(told, seeds().order(SELF, told, 0));
         assertEquals(SELF, seeds().order(SELF, told, 1).getFirst());
@@ -115,30 +101,19 @@ class SeedsTest {
     void shouldKeepTheClusterThatItIsToJoinWhateverItSeesAtItsEnd() {
         Seeds seeds = seeds();
         seeds.keepAtLast(Set.of(SECOND, THIRD));
-        seeds.keep(members(SELF, "127.0.0.9:7101"));
+        seeds.keep(members(SELF, "127.0.0.9:7101"), true);
         assertEquals(List.of(SELF, SECOND, THIRD), seeds().order(SELF, List.of(), 0));
     }
 
     @Test
     void shouldStillKnowWhatEachHadWhenItIsToJoinOthers() {
-        seeds().keep(members(SELF, SECOND));
+        seeds().keep(members(SELF, SECOND), true);
         seeds().keepAtLast(Set.of(THIRD));
-        seeds().keep(members(SELF));
+        seeds().keep(members(SELF, SECOND), false);
         assertEquals(members(SELF, SECOND), seeds().kept());
         assertEquals(List.of(SELF, THIRD), seeds().order(SELF, List.of(), 0));
 
-        seeds().keep(members(SELF, SECOND));
+        seeds().keep(members(SELF, SECOND), true);
         assertEquals(List.of(SELF, SECOND), seeds().order(SELF, List.of(), 0));
-    }
-
-    /** One that brings a disk is a known one at another address, and is trusted only as long as it is not kept. */
-    @Test
-    void shouldAskWhoCameEmptyWhileItWaitedForOthers() {
-        Map<String, Replicas> before = members(SELF, SECOND);
-        seeds().keep(before);
-        Replicas brought = Replicas.NONE.with(0, ReplicaState.STORED);
-        seeds().keepNew(Map.of(SECOND, Replicas.NONE, THIRD, Replicas.NONE, "127.0.0.4:7101", brought));
-        assertEquals(List.of(SELF, SECOND, THIRD), seeds().order(SELF, List.of(), 0));
-        assertEquals(before.get(SECOND), seeds().kept().get(SECOND));
     }
 }

@@ -22,6 +22,7 @@ import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.placement.Slot;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
@@ -137,8 +138,8 @@ class ClusterMessagesTest {
     @Test
     void shouldReadWhatANodeOfAnEarlierVersionTellsOfItself() throws Exception {
         Object back =
-                ofEarlierVersion("io.topgun.node.cluster.Told", fields -> assertNotNull(fields.remove("leavers")));
-        assertTrue(back.toString().endsWith("leavers=[]]"), back::toString);
+                ofEarlierVersion("io.topgun.node.cluster.Told", fields -> fields.remove(List.of("leavers", "roster")));
+        assertTrue(back.toString().endsWith("leavers=[], roster=" + Roster.NONE + "]"), back::toString);
     }
 
     @Test

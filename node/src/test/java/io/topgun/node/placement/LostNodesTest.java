@@ -230,4 +230,12 @@ class LostNodesTest extends SeenNodes {
         node(next, 2, false, brought, -1);
         assertFalse(missing().isEmpty());
     }
+
+    @Test
+    void shouldStartNoSlotForAHolderOfWhichShardingHasNotHeardYet() {
+        restarted(3, 4, 5);
+        node(1, 2, false, ReplicaState.HANDED_OVER, -1);
+        node(3, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(), missing(node -> node.storeId() == 1), "it would go to the older copy");
+    }
 }

@@ -47,7 +47,7 @@ class RebalanceTest {
     private final TreeSet<String> inProgress = new TreeSet<>();
     private final List<NodeInfo> told = new ArrayList<>();
     private final List<Set<Integer>> announced = new ArrayList<>();
-    private SlotAllocation.Demand demand = SeenNodes.vacancies(Map.of())::isWanted;
+    private Demand demand = SeenNodes.vacancies(Map.of())::isWanted;
     private final Stripes stripes = new Stripes(8, announced::add);
     private final List<SlotAllocation> strategies = IntStream.range(0, stripes.count())
             .mapToObj(stripe -> new SlotAllocation(

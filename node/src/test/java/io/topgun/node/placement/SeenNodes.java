@@ -6,11 +6,13 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -46,7 +48,7 @@ abstract class SeenNodes {
                         Duration.ofMillis(RECOVERY_MS),
                         grace,
                         grace),
-                new Holders(last),
+                new Holders(() -> Optional.of(new Roster(1, last))),
                 0);
     }
 

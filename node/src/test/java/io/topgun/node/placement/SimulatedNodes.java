@@ -6,12 +6,14 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -37,7 +39,9 @@ final class SimulatedNodes {
         final int number;
         final String address;
         final Set<Integer> disk = new HashSet<>();
-        Map<String, Replicas> members = Map.of();
+        Roster roster = Roster.NONE;
+        Roster told = Roster.NONE;
+        long incarnation;
 
         /** Whether others had all of it when the last replica here ended. */
         boolean isHandedOver;
@@ -54,13 +58,28 @@ final class SimulatedNodes {
         long run;
         int slot = -1;
         ReplicaState state = ReplicaState.ABSENT;
-        Holders holders = new Holders(Map.of());
-        Vacancies vacancies = new Vacancies(settings, holders, 0);
+        Vacancies vacancies = newVacancies();
         Leftovers leftovers = newLeftovers();
 
         Machine(int number) {
             this.number = number;
             this.address = "pekko://topgun@127.0.0." + (number + 1) + ":7270";
+        }
+
+        private Vacancies newVacancies() {
+            Holders holders = new Holders(() -> Optional.of(roster).filter(own -> !isUp || own.isLatest(heard())));
+            return new Vacancies(settings, holders, nowMs);
+        }
+
+        Map<NodeId, Roster> heard() {
+            return up().stream()
+                    .filter(other -> other != this)
+                    .collect(Collectors.toMap(other -> other.info().id(), other -> other.told));
+        }
+
+        void remember(ClusterView view, Map<NodeId, Roster> heard) {
+            roster = roster.after(view, heard, false);
+            told = roster.toTell(view, heard);
         }
 
         private Leftovers newLeftovers() {
@@ -89,7 +108,7 @@ final class SimulatedNodes {
 
         NodeInfo info() {
             Replicas all = new Replicas(String.valueOf(state.letter()).repeat(Partitions.COUNT));
-            return new NodeInfo(new NodeId(address, run), number, run, "", true, isLeaving, all);
+            return new NodeInfo(new NodeId(address, run), number, incarnation, "", true, isLeaving, all);
         }
     }
 
@@ -115,13 +134,14 @@ final class SimulatedNodes {
     void start(int number) {
         Machine machine = machines.get(number);
         if (!machine.isUp) {
-            machine.isUp = true;
             machine.isLeaving = false;
             machine.isFull = false;
             machine.run++;
             machine.stopReplica();
-            machine.holders = new Holders(machine.members.containsKey(machine.address) ? machine.members : Map.of());
-            machine.vacancies = new Vacancies(settings, machine.holders, nowMs);
+            machine.incarnation++;
+            machine.remember(new ClusterView(machine.info().id(), List.of(machine.info()), false), Map.of());
+            machine.vacancies = machine.newVacancies();
+            machine.isUp = true;
             machine.leftovers = machine.newLeftovers();
         }
     }
@@ -142,7 +162,8 @@ final class SimulatedNodes {
     void lose(int number) {
         kill(number);
         machines.get(number).clear();
-        machines.get(number).members = Map.of();
+        machines.get(number).roster = Roster.NONE;
+        machines.get(number).incarnation = 0;
     }
 
     /** It goes once others can do without it. */
@@ -228,6 +249,7 @@ final class SimulatedNodes {
             merge();
             up().stream().filter(machine -> machine.isLeaving && mayGo(machine)).forEach(machine -> {
                 end(machine);
+                machine.remember(view(machine), machine.heard());
                 machine.isUp = false;
             });
             place();
@@ -268,10 +290,8 @@ final class SimulatedNodes {
         List<Machine> up = up();
         for (Machine machine : up) {
             ClusterView view = view(machine);
+            machine.remember(view, machine.heard());
             machine.vacancies.observe(view, nowMs);
-            if (view.isToBeRemembered(false)) {
-                machine.members = view.memory();
-            }
             machine.leftovers.recall(view, partition -> machine.state = ReplicaState.STORED);
             machine.leftovers.tidy(view, nowMs, partition -> {
                 cleared++;
@@ -299,12 +319,9 @@ final class SimulatedNodes {
                         (node, partition) -> machines.get((int) node.storeId()).slot)
                 .stream()
                 .filter(slot -> slot.partition() == PARTITION)
-                .forEach(slot ->
-                        placement.home(slot, held(), copies()).ifPresent(home -> run(find(home), slot.replica())));
-    }
-
-    private Map<String, ReplicaState> copies() {
-        return up().stream().collect(Collectors.toMap(machine -> machine.address, machine -> machine.state));
+                .forEach(slot -> placement
+                        .home(slot, held(), leader.vacancies.copies(PARTITION, view(leader)))
+                        .ifPresent(home -> run(find(home), slot.replica())));
     }
 
     private Machine find(String address) {

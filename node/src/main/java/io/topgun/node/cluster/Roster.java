@@ -1,0 +1,98 @@
+package io.topgun.node.cluster;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * What each member had when the cluster was last whole. Every node keeps one, and of those that meet behind a stop of all the latest
+ * counts: who went first does not know who inherited. After Skeen, "Determining the last process to fail", ACM TOCS 3(1), 1985.
+ *
+ * @param generation greater than that of all who were members and went before; the same for those who stayed together
+ * @param had by address; as it is told to others, nothing unless one of them needs it
+ */
+public record Roster(long generation, Map<String, Replicas> had) {
+    /** Of a node that has been with no other, or had another address then. */
+    public static final Roster NONE = new Roster(0, Map.of());
+
+    public Roster {
+        had = Map.copyOf(had);
+    }
+
+    /** The same with addresses in another form. */
+    Roster by(UnaryOperator<String> form) {
+        Map<String, Replicas> changed = new HashMap<>();
+        had.forEach((address, replicas) -> changed.put(form.apply(address), replicas));
+        return new Roster(generation, changed);
+    }
+
+    /**
+     * The one to keep now.
+     *
+     * @param told what the other members {@link #toTell tell}
+     * @param isDowned see {@link ClusterView#isToBeRemembered}
+     */
+    public Roster after(ClusterView view, Map<NodeId, Roster> told, boolean isDowned) {
+        if (view.isToBeRemembered(isDowned)) {
+            return renewed(view, Math.max(generation, latest(told)));
+        }
+        return view.isLasting() || told.isEmpty() ? this : learnt(view, told);
+    }
+
+    /** One that is alone may be cut off: it keeps the others, to ask them, and does not get ahead of them. */
+    private Roster renewed(ClusterView view, long latest) {
+        Map<String, Replicas> now = new HashMap<>();
+        if (view.nodes().size() == 1) {
+            now.putAll(had);
+            now.replace(view.self().address(), view.own().replicas());
+        } else {
+            view.nodes().forEach(node -> now.put(node.id().address(), node.replicas()));
+        }
+        return new Roster(now.keySet().equals(had.keySet()) ? latest : latest + 1, now);
+    }
+
+    private Roster learnt(ClusterView view, Map<NodeId, Roster> told) {
+        Roster latest = this;
+        for (Roster other : told.values()) {
+            latest = !other.had.isEmpty() && other.generation > latest.generation ? other : latest;
+        }
+        if (latest.had.isEmpty()) {
+            return this;
+        }
+        Map<String, Replicas> now = new HashMap<>(latest.had);
+        for (NodeInfo node : view.nodes()) {
+            long its = told.getOrDefault(node.id(), brief(view)).generation;
+            boolean wentBefore = its > 0 && its <= latest.generation;
+            if (node.hasNewDisk()) {
+                now.put(node.id().address(), Replicas.NONE);
+            } else if (wentBefore || node.replicas().equals(Replicas.NONE)) {
+                // Any other may be a member at a new address: its disk is trusted as long as it is not named.
+                now.putIfAbsent(node.id().address(), Replicas.NONE);
+            }
+        }
+        return new Roster(latest.generation, now);
+    }
+
+    /** What the others are to be told: all of it only where it is needed, and by one node, as it is as long as the directory. */
+    public Roster toTell(ClusterView view, Map<NodeId, Roster> told) {
+        Roster brief = brief(view);
+        boolean isNeeded = told.values().stream().anyMatch(other -> other.generation < brief.generation);
+        boolean isFirst = view.nodes().stream()
+                .takeWhile(node -> !node.id().equals(view.self()))
+                .noneMatch(node -> node.isReachable() && told.getOrDefault(node.id(), NONE).generation == generation);
+        return isNeeded && isFirst && isLatest(told) && !view.isLasting() ? this : brief;
+    }
+
+    private Roster brief(ClusterView view) {
+        return had.containsKey(view.self().address()) ? new Roster(generation, Map.of()) : NONE;
+    }
+
+    /** Whether no member has a later one, which is still to be told. */
+    public boolean isLatest(Map<NodeId, Roster> told) {
+        return generation >= latest(told);
+    }
+
+    private static long latest(Map<NodeId, Roster> told) {
+        return told.values().stream().mapToLong(Roster::generation).max().orElse(0);
+    }
+}
