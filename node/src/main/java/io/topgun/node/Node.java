@@ -19,6 +19,7 @@ import io.topgun.node.cluster.Readiness;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Room;
+import io.topgun.node.cluster.Roster;
 import io.topgun.node.cluster.Seeds;
 import io.topgun.node.gateway.Answers;
 import io.topgun.node.gateway.EntryReads;
@@ -231,6 +232,10 @@ final class Node {
             ActorRef<Hub.Command> hub) {
         StoredPartitions.logIfNew(store, storeDir, stored);
         directory.tell(settings.url(http.getPort()), stored);
+        int initialSize = settings.cluster().initialSize();
+        if (initialSize > 1 && membership.lastSeen(seeds).equals(Roster.NONE)) {
+            LOG.info("Unless the cluster has begun, it does once {} nodes have joined", initialSize);
+        }
         vacancies.begin(NodeClock.awakeMs());
         startReplicas(settings, peers, hub);
         membership.join(settings.cluster(), seeds, directory, stored.isEmpty());
@@ -338,6 +343,7 @@ final class Node {
         // The store first: when it fails, the replicas leave one by one and would hide why.
         return whyNoWrites()
                 .or(membership::whyNotJoined)
+                .or(vacancies::whyNotBegun)
                 .or(readiness::whyNot)
                 .or(this::whyNotServing)
                 .or(locks::whyNotReady)

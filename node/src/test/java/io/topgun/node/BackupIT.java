@@ -159,7 +159,7 @@ class BackupIT {
             assertTrue(backUp(1, "--url", url(second), "--all").contains("no answer from " + url(third)));
         }
         int port = NodeProcess.freePort();
-        String all = two + "pekko.cluster.min-nr-of-members = 3\n" + seed("127.0.0.1:" + port);
+        String all = two + "topgun.cluster.initial-size = 3\n" + seed("127.0.0.1:" + port);
         try (NodeProcess first = NodeProcess.start(copies.get(0), all + "topgun.cluster.port = " + port);
                 NodeProcess second = NodeProcess.start(copies.get(1), all);
                 NodeProcess third = NodeProcess.start(copies.get(2), all)) {

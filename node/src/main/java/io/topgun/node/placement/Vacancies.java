@@ -34,6 +34,7 @@ public final class Vacancies implements Demand {
     private static final int URGENT = 2;
 
     private final int replicationFactor;
+    private final int initialSize;
     private final Duration grace;
     private final Duration leaving;
     private final Duration recovery;
@@ -51,6 +52,9 @@ public final class Vacancies implements Demand {
     private volatile BitSet beginning = new BitSet();
 
     private volatile Awaited awaited = Awaited.NOBODY;
+
+    /** How many nodes must still come before a cluster begins of which nobody remembers anything. */
+    private volatile int expected;
 
     private List<NodeInfo> before = List.of();
     /** Whether its view has ever been complete. Before, it may take itself for alone, and the numbers of others' slots for free. */
@@ -87,6 +91,7 @@ public final class Vacancies implements Demand {
 
     Vacancies(ClusterSettings settings, Holders holders, long nowMs) {
         this.replicationFactor = settings.replicas();
+        this.initialSize = settings.initialSize();
         this.grace = settings.grace();
         this.leaving = settings.leaveTimeout().plus(grace);
         this.recovery = settings.recoveryTimeout();
@@ -128,7 +133,8 @@ public final class Vacancies implements Demand {
         away.entrySet().removeIf(one -> !isKept(one.getValue()) && !now.containsKey(one.getKey()));
         holders.observe(view);
         isBroken = !view.isWhole();
-        brokenMs = isBroken ? brokenMs : nowMs;
+        expected = holders.last().isEmpty() && isBroken ? initialSize - now.size() : 0;
+        brokenMs = isBroken && expected <= 0 ? brokenMs : nowMs;
         before = view.nodes();
         hasHeardOfAll |= view.isComplete();
         // Who is not a member yet sees nobody.
@@ -148,6 +154,15 @@ public final class Vacancies implements Demand {
         return awaited;
     }
 
+    /** Why a new cluster does not begin, in words, as of the last look; empty if it does. Safe to be asked from any thread. */
+    public Optional<String> whyNotBegun() {
+        int present = initialSize - expected;
+        return present < initialSize
+                ? Optional.of("the cluster has " + present + " of the " + initialSize
+                        + " nodes of topgun.cluster.initial-size")
+                : Optional.empty();
+    }
+
     private boolean isKept(Away node) {
         return nowMs - node.sinceMs() < grace.toMillis();
     }
@@ -165,7 +180,7 @@ public final class Vacancies implements Demand {
      * @param openTo the nodes that take slots of a partition
      */
     List<Slot> missing(ClusterView view, IntFunction<Predicate<NodeInfo>> openTo, Slots slots) {
-        if (!hasHeardOfAll || (isBroken && holders.isBehind())) {
+        if (!hasHeardOfAll || expected > 0 || (isBroken && holders.isBehind())) {
             return List.of();
         }
         List<NodeInfo> staying =

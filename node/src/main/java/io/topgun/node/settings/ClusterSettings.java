@@ -11,6 +11,7 @@ import java.util.List;
  * @param port 0 takes a free one
  * @param seeds nodes to join, as {@code host:port}; with none the node begins a cluster of its own
  * @param nameTimeout how long a node whose name stands for a new address waits for the others to find it there
+ * @param initialSize nodes that must be there before a cluster begins of which none of them remembers anything
  * @param replicas of each partition, where there are as many nodes
  * @param grace how long a node may be away before its replicas are made anew elsewhere
  * @param recoveryTimeout how long a partition that no node here has waits for those that had it
@@ -23,6 +24,7 @@ public record ClusterSettings(
         int port,
         List<String> seeds,
         Duration nameTimeout,
+        int initialSize,
         int replicas,
         Duration grace,
         Duration recoveryTimeout,
@@ -44,6 +46,10 @@ public record ClusterSettings(
         if (replicas < REPLICAS_MIN || replicas > REPLICAS_MAX) {
             throw new SettingsException("Invalid setting: topgun.cluster.replicas is " + replicas + ", not "
                     + REPLICAS_MIN + " to " + REPLICAS_MAX + ". Fewer nodes have fewer.");
+        }
+        if (initialSize < 1) {
+            throw new SettingsException(
+                    "Invalid setting: topgun.cluster.initial-size is " + initialSize + ", not 1 or more");
         }
         if (keepMoved.compareTo(KEEP_MOVED_MIN) < 0) {
             throw new SettingsException("Invalid setting: topgun.cluster.keep-moved is " + keepMoved.toMillis()
@@ -78,6 +84,7 @@ public record ClusterSettings(
                 NodeSettings.port(cluster, "topgun.cluster.port"),
                 cluster.getStringList("seeds"),
                 cluster.getDuration("name-timeout"),
+                cluster.getInt("initial-size"),
                 cluster.getInt("replicas"),
                 cluster.getDuration("grace"),
                 cluster.getDuration("recovery-timeout"),

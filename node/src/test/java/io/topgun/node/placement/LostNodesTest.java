@@ -10,6 +10,7 @@ import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.ReplicaState;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -237,5 +238,27 @@ class LostNodesTest extends SeenNodes {
         node(1, 2, false, ReplicaState.HANDED_OVER, -1);
         node(3, 2, false, ReplicaState.STORED, -1);
         assertEquals(Set.of(), missing(node -> node.storeId() == 1), "it would go to the older copy");
+    }
+
+    @Test
+    void shouldBeginFromBackupsOnlyWithAllNodesHoweverLateAndThenGoOnWithFewer() {
+        vacancies = vacancies(Map.of(), 3);
+        empty(1);
+        node(2, 2, false, ReplicaState.HANDED_OVER, -1);
+        nowMs = 2 * RECOVERY_MS;
+        assertEquals(Set.of(), missing());
+        assertTrue(vacancies.whyNotBegun().orElseThrow().contains("2 of the 3 nodes"));
+        node(3, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(0), missing());
+        live(3, 0);
+        nodes.remove(2);
+        assertEquals(Set.of(1), missing());
+    }
+
+    @Test
+    void shouldNotWaitForTheInitialSizeWhenItKnowsWhoHadWhat() {
+        vacancies = vacancies(Map.of(address(1), all(ReplicaState.LIVE)), 3);
+        node(1, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(0), missing());
     }
 }

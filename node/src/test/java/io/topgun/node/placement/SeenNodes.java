@@ -35,6 +35,10 @@ abstract class SeenNodes {
     }
 
     static Vacancies vacancies(Map<String, Replicas> last) {
+        return vacancies(last, 1);
+    }
+
+    static Vacancies vacancies(Map<String, Replicas> last, int initialSize) {
         Duration grace = Duration.ofMillis(GRACE_MS);
         return new Vacancies(
                 new ClusterSettings(
@@ -43,6 +47,7 @@ abstract class SeenNodes {
                         0,
                         List.of(),
                         grace,
+                        initialSize,
                         3,
                         grace,
                         Duration.ofMillis(RECOVERY_MS),

@@ -120,6 +120,7 @@ final class SimulatedNodes {
                 0,
                 List.of(),
                 grace,
+                1,
                 replicas,
                 grace,
                 Duration.ofSeconds(900),

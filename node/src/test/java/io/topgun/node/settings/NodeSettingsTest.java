@@ -210,7 +210,7 @@ class NodeSettingsTest {
 
     private static ClusterSettings cluster(String host, String... seeds) {
         Duration any = Duration.ofSeconds(1);
-        return new ClusterSettings("grid", host, 7270, List.of(seeds), any, 3, any, any, any, any);
+        return new ClusterSettings("grid", host, 7270, List.of(seeds), any, 1, 3, any, any, any, any);
     }
 
     /** Whoever reaches the proxy reaches the node by loopback. */
