@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
  * What each member had when the cluster was last whole. Every node keeps one, and of those that meet behind a stop of all the latest
  * counts: who went first does not know who inherited. After Skeen, "Determining the last process to fail", ACM TOCS 3(1), 1985.
  *
- * @param generation greater than that of all who were members and went before; the same for those who stayed together
+ * @param generation rises when the members change, unless one alone is left; the same for those who stayed together
  * @param had by address; as it is told to others, nothing unless one of them needs it
  */
 public record Roster(long generation, Map<String, Replicas> had) {
@@ -36,7 +36,8 @@ public record Roster(long generation, Map<String, Replicas> had) {
         if (view.isToBeRemembered(isDowned)) {
             return renewed(view, Math.max(generation, latest(told)));
         }
-        return view.isLasting() || told.isEmpty() ? this : learnt(view, told);
+        // Before it joins, a node has not told what its disk has.
+        return view.isLasting() || (told.isEmpty() && !view.isComplete()) ? this : learnt(view, told);
     }
 
     /** One that is alone may be cut off: it keeps the others, to ask them, and does not get ahead of them. */
@@ -46,7 +47,15 @@ public record Roster(long generation, Map<String, Replicas> had) {
             now.putAll(had);
             now.replace(view.self().address(), view.own().replicas());
         } else {
-            view.nodes().forEach(node -> now.put(node.id().address(), node.replicas()));
+            for (NodeInfo node : view.nodes()) {
+                // One whose store has failed may stay for days, and gets nothing that is written.
+                boolean hasFailed =
+                        node.isLeaving() && node.isFaulty() && !node.id().equals(view.self());
+                now.put(node.id().address(), hasFailed ? Replicas.NONE : node.replicas());
+            }
+        }
+        if (view.own().isLeaving()) {
+            return new Roster(generation, now); // it still hears of the one that the others begin without it
         }
         return new Roster(now.keySet().equals(had.keySet()) ? latest : latest + 1, now);
     }
@@ -62,7 +71,7 @@ public record Roster(long generation, Map<String, Replicas> had) {
         Map<String, Replicas> now = new HashMap<>(latest.had);
         for (NodeInfo node : view.nodes()) {
             long its = told.getOrDefault(node.id(), brief(view)).generation;
-            boolean wentBefore = its > 0 && its <= latest.generation;
+            boolean wentBefore = its > 0 && its < latest.generation;
             if (node.hasNewDisk()) {
                 now.put(node.id().address(), Replicas.NONE);
             } else if (wentBefore || node.replicas().equals(Replicas.NONE)) {
@@ -76,7 +85,8 @@ public record Roster(long generation, Map<String, Replicas> had) {
     /** What the others are to be told: all of it only where it is needed, and by one node, as it is as long as the directory. */
     public Roster toTell(ClusterView view, Map<NodeId, Roster> told) {
         Roster brief = brief(view);
-        boolean isNeeded = told.values().stream().anyMatch(other -> other.generation < brief.generation);
+        boolean isNeeded = told.values().stream().anyMatch(other -> other.generation < brief.generation)
+                && told.values().stream().noneMatch(other -> other.generation == generation && !other.had.isEmpty());
         boolean isFirst = view.nodes().stream()
                 .takeWhile(node -> !node.id().equals(view.self()))
                 .noneMatch(node -> node.isReachable() && told.getOrDefault(node.id(), NONE).generation == generation);

@@ -345,7 +345,8 @@ public final class Vacancies implements Demand {
             unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
             handedOver += isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
         }
-        if ((running == empty && unread == 0) || (isAboutToBe && !isLive)) {
+        boolean isHeirNext = isAboutToBe && !isLive && staying.stream().noneMatch(NodeInfo::hangs);
+        if ((running == empty && unread == 0) || isHeirNext) {
             returned -= parted; // they were stopped behind this node: an heir of theirs goes first
         }
         int wanted = Math.min(replicationFactor, hosts);

@@ -83,11 +83,41 @@ class RosterTest {
         ClusterView view = view(first, self, last);
         Map<NodeId, Roster> firstBehind = Map.of(id("a"), brief(4), id("c"), brief(5));
         assertEquals(KEPT, KEPT.toTell(view, firstBehind));
+        assertEquals(brief(5), KEPT.toTell(view, Map.of(id("a"), brief(4), id("c"), KEPT)));
         assertEquals(brief(5), KEPT.toTell(view(first, self, node("c", LIVE)), firstBehind));
         assertEquals(brief(5), KEPT.toTell(view, Map.of(id("a"), brief(4), id("c"), brief(6))));
         assertEquals(brief(5), KEPT.toTell(view(self, last), Map.of(id("c"), brief(5))));
         Map<NodeId, Roster> lastBehind = Map.of(id("a"), brief(5), id("c"), brief(4));
         assertEquals(brief(5), KEPT.toTell(view, lastBehind));
         assertEquals(KEPT, KEPT.toTell(view(first.reachable(false), self, last), lastBehind));
+    }
+
+    @Test
+    void shouldStayBehindTheOthersWhenItsNodeLeaves() {
+        ClusterView view = view(node("a", LIVE), node("b", HANDED_OVER).leaving());
+        assertEquals(
+                new Roster(5, Map.of("a", all(LIVE), "b", all(HANDED_OVER))),
+                KEPT.after(view, Map.of(id("a"), brief(6)), false));
+    }
+
+    /** As behind an upgrade, when all have the first. */
+    @Test
+    void shouldTrustTheDiskOfAStrangerOfTheSameGeneration() {
+        assertEquals(KEPT, KEPT.after(view(node("b", STORED), node("c", STORED)), Map.of(id("c"), brief(5)), false));
+    }
+
+    @Test
+    void shouldNotCountOnItsOwnNodeWhenOnlyTheStoreWasRemoved() {
+        ClusterView view = view(new NodeInfo(id("b"), 1, 1, "", true, false, Replicas.NONE));
+        assertEquals(Replicas.NONE, KEPT.after(view, Map.of(), false).had().get("b"));
+        assertEquals(KEPT, KEPT.after(new ClusterView(id("b"), view.nodes(), false), Map.of(), false));
+    }
+
+    @Test
+    void shouldNotCountOnAnotherNodeWhoseStoreHasFailed() {
+        ClusterView view = view(node("a", LIVE).fault("no space").leaving(), node("b", LIVE));
+        assertEquals(
+                Replicas.NONE,
+                KEPT.after(view, Map.of(id("a"), brief(5)), false).had().get("a"));
     }
 }

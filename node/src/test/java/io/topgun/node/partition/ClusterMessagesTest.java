@@ -137,8 +137,9 @@ class ClusterMessagesTest {
 
     @Test
     void shouldReadWhatANodeOfAnEarlierVersionTellsOfItself() throws Exception {
-        Object back =
-                ofEarlierVersion("io.topgun.node.cluster.Told", fields -> fields.remove(List.of("leavers", "roster")));
+        Object back = ofEarlierVersion(
+                "io.topgun.node.cluster.Told",
+                fields -> List.of("leavers", "roster").forEach(name -> assertNotNull(fields.remove(name))));
         assertTrue(back.toString().endsWith("leavers=[], roster=" + Roster.NONE + "]"), back::toString);
     }
 
