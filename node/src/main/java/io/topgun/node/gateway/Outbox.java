@@ -344,7 +344,7 @@ final class Outbox {
         }
         Map<Address, Cell> merged = new LinkedHashMap<>();
         for (SharedDelta delta : run) {
-            for (Entry entry : ((Change.Merged) delta.change()).entries()) {
+            for (Entry entry : delta.candidates(maps)) {
                 if (maps.contains(entry.map())) {
                     merged.merge(new Address(entry.map(), entry.key()), entry.cell(), Kinds::merge);
                 }

@@ -1,9 +1,14 @@
 package io.topgun.node.hub;
 
 import io.topgun.node.partition.Change;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,9 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * A change of a source together with its message, DELTA or FRONTIER, encoded once for all who get it whole. One that is omitted has none.
  *
  * @param parts the messages of those who get a part of it, by the maps that they want of it
+ * @param indices those of its entries by map, if it has many maps: one key that is written to the map of each user is one change, and each
+ *     user wants another part of it
  */
 @SuppressWarnings("ArrayRecordComponent") // shared bytes, never changed and never compared
-public record SharedDelta(Change change, Source source, byte[] message, Map<Set<String>, byte[]> parts) {
+public record SharedDelta(
+        Change change,
+        Source source,
+        byte[] message,
+        Map<Set<String>, byte[]> parts,
+        Map<String, List<Integer>> indices) {
+    private static final int UNINDEXED_MAPS_MAX = 32;
+
     /** The change with its message. */
     public static SharedDelta of(Change change, Source source) {
         return switch (change) {
@@ -23,16 +37,27 @@ public record SharedDelta(Change change, Source source, byte[] message, Map<Set<
                         change,
                         source,
                         MessageCodec.delta(merged.partition(), source.ref(), merged.seq(), merged.block()),
-                        merged.maps().size() > 1 ? new ConcurrentHashMap<>() : Map.of());
-            case Change.Omitted omitted -> new SharedDelta(change, source, new byte[0], Map.of());
+                        merged.maps().size() > 1 ? new ConcurrentHashMap<>() : Map.of(),
+                        merged.maps().size() > UNINDEXED_MAPS_MAX ? index(merged.entries()) : Map.of());
+            case Change.Omitted omitted -> new SharedDelta(change, source, new byte[0], Map.of(), Map.of());
             case Change.Pruned pruned ->
                 new SharedDelta(
                         change,
                         source,
                         MessageCodec.encode(new Message.Frontier(
                                 pruned.partition(), source.ref(), pruned.seq(), pruned.frontierMs())),
+                        Map.of(),
                         Map.of());
         };
+    }
+
+    private static Map<String, List<Integer>> index(List<Entry> entries) {
+        Map<String, List<Integer>> indices = new HashMap<>();
+        for (int i = 0; i < entries.size(); i++) {
+            indices.computeIfAbsent(entries.get(i).map(), none -> new ArrayList<>(1))
+                    .add(i);
+        }
+        return indices;
     }
 
     /** The message for who wants these maps: once for all who want the same, as where many read one selection. */
@@ -40,8 +65,9 @@ public record SharedDelta(Change change, Source source, byte[] message, Map<Set<
         if (!(change instanceof Change.Merged merged) || maps.containsAll(merged.maps())) {
             return message;
         }
-        Set<String> wanted = new HashSet<>(merged.maps());
-        wanted.retainAll(maps);
+        boolean wantsFewer = maps.size() < merged.maps().size();
+        Set<String> wanted = new HashSet<>(wantsFewer ? maps : merged.maps());
+        wanted.retainAll(wantsFewer ? merged.maps() : maps);
         return wanted.isEmpty() ? part(merged, wanted) : parts.computeIfAbsent(wanted, some -> part(merged, some));
     }
 
@@ -50,8 +76,21 @@ public record SharedDelta(Change change, Source source, byte[] message, Map<Set<
                 merged.partition(),
                 source.ref(),
                 merged.seq(),
-                merged.entries().stream()
+                candidates(maps).stream()
                         .filter(entry -> maps.contains(entry.map()))
                         .toList()));
+    }
+
+    /** The entries among which those of some maps are, in their order: all, unless it has many maps, and more than these. */
+    public List<Entry> candidates(Set<String> maps) {
+        if (maps.size() >= indices.size()) {
+            return change.entries();
+        }
+        List<Integer> some = new ArrayList<>();
+        maps.forEach(map -> some.addAll(indices.getOrDefault(map, List.of())));
+        Collections.sort(some);
+        List<Entry> entries = new ArrayList<>(some.size());
+        some.forEach(i -> entries.add(change.entries().get(i)));
+        return entries;
     }
 }

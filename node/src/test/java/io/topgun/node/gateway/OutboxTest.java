@@ -5,6 +5,7 @@ import static io.topgun.node.gateway.Changes.entry;
 import static io.topgun.node.gateway.Changes.frame;
 import static io.topgun.node.gateway.Changes.messages;
 import static io.topgun.node.gateway.Changes.pruned;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,16 +17,23 @@ import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
+import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
+import io.topgun.protocol.MessageCodec;
 import java.lang.management.ManagementFactory;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
@@ -265,5 +273,36 @@ class OutboxTest {
         Message.Delta delta = (Message.Delta) messages(frame).getFirst();
         assertEquals(writers, ((CounterCell) delta.entries().getFirst().cell()).value());
         assertTrue(bytesEach < 20_000, bytesEach + " bytes for each share");
+    }
+
+    @Test
+    void shouldLookAtItsOwnEntriesOnlyWhenAChangeHasManyMaps() {
+        List<Entry> all = IntStream.range(0, 200)
+                .mapToObj(i -> entry("m" + i % 100, "k" + i, 1))
+                .toList();
+        Set<Entry> seen = new HashSet<>();
+        List<Entry> watched = new AbstractList<>() {
+            @Override
+            public Entry get(int i) {
+                seen.add(all.get(i));
+                return all.get(i);
+            }
+
+            @Override
+            public int size() {
+                return all.size();
+            }
+        };
+        Set<String> maps = all.stream().map(Entry::map).collect(Collectors.toSet());
+        SharedDelta wide = SharedDelta.of(new Change.Merged(3, 7, maps, watched, new byte[0]), SessionPeer.OWN);
+        List<Entry> own = List.of(all.get(5), all.get(70), all.get(105), all.get(170));
+        for (int waiting = 1; waiting <= 2; waiting++) {
+            seen.clear();
+            Collections.nCopies(waiting, wide).forEach(outbox::add);
+            assertArrayEquals(
+                    MessageCodec.encode(new Message.Delta(3, 0, 7, own)),
+                    outbox.poll(Set.of("m5", "m70", "other")).orElseThrow());
+            assertEquals(Set.copyOf(own), seen);
+        }
     }
 }
