@@ -11,7 +11,6 @@ import io.topgun.node.partition.InHand;
 import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.Selections;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -129,8 +128,6 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
             Duration grace,
             SourceBoard board) {}
 
-    private record Waiting(Subscriber subscriber, long tag, Set<String> maps) {}
-
     private final Ports ports;
     private final TimerScheduler<Command> timers;
     private final Interests interests = new Interests();
@@ -141,7 +138,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private final Uplinks uplinks;
     private final Downlinks downlinks;
     private final NodeId self;
-    private List<Waiting> waiting = new ArrayList<>();
+    private final Unpromised unpromised = new Unpromised();
     private ClusterView view;
     private SourceTable table = SourceTable.NONE;
     private final AtomicBoolean isToSettle = new AtomicBoolean();
@@ -265,10 +262,10 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         flush(); // what came before is not for this subscriber
         interests.add(interest.subscriber(), interest.maps());
         ports.selections().add(interest.maps()); // before anybody reads them
-        waiting.add(new Waiting(interest.subscriber(), interest.tag(), interest.maps()));
         if (uplinks.cover(interest.maps())) {
-            tellThoseCovered();
+            interest.subscriber().onInterest(interest.tag(), table);
         } else {
+            unpromised.add(interest);
             settleSoon();
         }
     }
@@ -281,25 +278,15 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     }
 
     private void tellThoseCovered() {
-        if (waiting.isEmpty()) {
-            return;
+        for (Interest one : unpromised.take(uplinks::cover)) {
+            tellGathered(); // what was forwarded before the promise is not to be taken for promised
+            one.subscriber().onInterest(one.tag(), table);
         }
-        List<Waiting> still = new ArrayList<>();
-        for (Waiting one : waiting) {
-            if (uplinks.cover(one.maps())) {
-                tellGathered(); // what was forwarded before the promise is not to be taken for promised
-                one.subscriber().onInterest(one.tag(), table);
-            } else {
-                still.add(one);
-            }
-        }
-        waiting = still;
     }
 
     private void onNoInterest(NoInterest gone) {
         interests.remove(gone.subscriber(), gone.maps());
-        waiting.removeIf(one -> one.subscriber().equals(gone.subscriber())
-                && one.maps().stream().anyMatch(gone.maps()::contains));
+        unpromised.remove(gone);
     }
 
     private void onTick() {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.partition.Change;
+import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -171,5 +173,42 @@ class HubWishesTest {
         }
         assertEquals(List.of(), listener.told);
         assertFalse(before.is(listener.sources.of(3).orElseThrow()));
+    }
+
+    @Test
+    void shouldNotLookAtWhoWaitsWhenOthersComeAndGo() {
+        comes("shared");
+        hubs.losing = true;
+        Watched own = new Watched();
+        Hubs.Listener waiting = new Hubs.Listener();
+        a.run(new Hub.Interest(waiting, 1, own));
+        a.run(new Hub.Interest(waiting, 2, Set.of("ended")));
+        a.run(new Hub.NoInterest(waiting, Set.of("ended")));
+        hubs.settle();
+        own.looks = 0;
+        Hubs.Listener other = comes("shared");
+        a.run(new Hub.NoInterest(other, Set.of("shared")));
+        assertEquals(List.of(1L), other.interests);
+        assertEquals(0, own.looks);
+        hubs.losing = false;
+        comes("ended");
+        tick();
+        assertEquals(List.of(1L), waiting.interests);
+    }
+
+    /** One map, and how often it was looked at. */
+    private static final class Watched extends AbstractSet<String> {
+        private int looks;
+
+        @Override
+        public Iterator<String> iterator() {
+            looks++;
+            return List.of("own").iterator();
+        }
+
+        @Override
+        public int size() {
+            return 1;
+        }
     }
 }
