@@ -3,6 +3,7 @@ package io.topgun.node.hub;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -10,12 +11,17 @@ import java.util.Set;
 /** Who on this node wants to know of which maps. */
 final class Interests {
     private final Map<String, Set<Subscriber>> byMap = new HashMap<>();
+    /** How many maps each wants: all are told of each partition that moves, and may have many maps each. */
+    private final Map<Subscriber, Integer> counts = new LinkedHashMap<>();
+
     private Set<String> changed = new HashSet<>();
 
     void add(Subscriber subscriber, Set<String> maps) {
         changed.addAll(maps);
         for (String map : maps) {
-            byMap.computeIfAbsent(map, none -> new LinkedHashSet<>()).add(subscriber);
+            if (byMap.computeIfAbsent(map, none -> new LinkedHashSet<>()).add(subscriber)) {
+                counts.merge(subscriber, 1, Integer::sum);
+            }
         }
     }
 
@@ -23,7 +29,9 @@ final class Interests {
         changed.addAll(maps);
         for (String map : maps) {
             byMap.computeIfPresent(map, (name, subscribers) -> {
-                subscribers.remove(subscriber);
+                if (subscribers.remove(subscriber)) {
+                    counts.computeIfPresent(subscriber, (same, count) -> count == 1 ? null : count - 1);
+                }
                 return subscribers.isEmpty() ? null : subscribers;
             });
         }
@@ -43,7 +51,7 @@ final class Interests {
 
     /** Everybody who wants any map. */
     Set<Subscriber> all() {
-        return of(byMap.keySet());
+        return Collections.unmodifiableSet(counts.keySet());
     }
 
     /** Those who are to be told, each once. */
