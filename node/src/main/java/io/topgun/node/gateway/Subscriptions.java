@@ -1,12 +1,15 @@
 package io.topgun.node.gateway;
 
 import io.topgun.protocol.Selection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,8 +23,8 @@ final class Subscriptions {
     private static final int SELECTIONS_MAX = 100;
 
     private final Map<Long, Set<String>> mapsById = new HashMap<>();
-    /** In how many subscriptions each map is. */
-    private final Map<String, Integer> uses = new HashMap<>();
+    /** The subscriptions that each map is in. */
+    private final Map<String, List<Long>> uses = new HashMap<>();
 
     private final Set<String> all = Collections.unmodifiableSet(uses.keySet());
     private final Set<String> told = new HashSet<>();
@@ -81,34 +84,32 @@ final class Subscriptions {
     }
 
     /** The subscriptions that a map is in. */
-    Set<Long> with(String map) {
-        Set<Long> some = new HashSet<>();
-        mapsById.forEach((subId, maps) -> {
-            if (maps.contains(map)) {
-                some.add(subId);
-            }
-        });
-        return some;
+    List<Long> with(String map) {
+        return List.copyOf(uses.getOrDefault(map, List.of()));
     }
 
     void begin(long subId, Set<String> maps) {
         mapsById.put(subId, maps);
         mapCount += maps.size();
         selectionCount += selections(maps);
-        maps.forEach(map -> uses.merge(map, 1, Integer::sum));
+        maps.forEach(
+                map -> uses.computeIfAbsent(map, none -> new ArrayList<>(1)).add(subId));
     }
 
     /** Ends a subscription, if there is one; returns its maps that are in no other. */
     Optional<Set<String>> end(long subId) {
-        return Optional.ofNullable(mapsById.remove(subId)).map(this::release);
+        return Optional.ofNullable(mapsById.remove(subId)).map(maps -> release(subId, maps));
     }
 
-    private Set<String> release(Set<String> maps) {
+    private Set<String> release(long subId, Set<String> maps) {
         mapCount -= maps.size();
         selectionCount -= selections(maps);
         Set<String> unused = new HashSet<>();
         for (String map : maps) {
-            if (uses.computeIfPresent(map, (name, count) -> count == 1 ? null : count - 1) == null) {
+            List<Long> subIds = Objects.requireNonNull(uses.get(map));
+            subIds.remove(Long.valueOf(subId));
+            if (subIds.isEmpty()) {
+                uses.remove(map);
                 unused.add(map);
                 tellNoMore(map);
             }

@@ -25,10 +25,13 @@ class SubscriptionsTest {
         Subscriptions subscriptions = new Subscriptions();
         subscriptions.begin(1, Set.of("a", "b"));
         subscriptions.begin(2, Set.of("b", "c"));
+        assertEquals(List.of(1L, 2L), subscriptions.with("b"));
         assertEquals(9_996, room(subscriptions));
         assertEquals(Optional.of(Set.of("a")), subscriptions.end(1));
         assertEquals(Optional.empty(), subscriptions.end(1));
         assertEquals(Set.of("b", "c"), subscriptions.maps());
+        assertEquals(List.of(), subscriptions.with("a"));
+        assertEquals(List.of(2L), subscriptions.with("b"));
         assertEquals(9_998, room(subscriptions));
         assertEquals(Optional.of(Set.of("b", "c")), subscriptions.end(2));
     }
