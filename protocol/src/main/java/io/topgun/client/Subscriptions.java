@@ -11,12 +11,14 @@ import io.topgun.protocol.ProtocolException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Keeps the replicas live: says where they stand, merges what comes, asks for what they miss. */
@@ -32,6 +34,11 @@ final class Subscriptions {
     private final Map<Integer, Message.Store> stores = new HashMap<>();
     /** What this connection has told of frontiers: what was read before may come behind. */
     private final Map<Place, Long> frontiers = new HashMap<>();
+    /**
+     * By partition, the position of the last DELTA, to which the maps that it had nothing of are still to be moved: a client may have a
+     * thousand. That is done before a slice catches up, which that DELTA says nothing of, or falls behind.
+     */
+    private final Map<Integer, Position> deferred = new HashMap<>();
     /** What is to be asked when the frame is read. */
     private final List<Message> questions = new ArrayList<>();
 
@@ -76,6 +83,7 @@ final class Subscriptions {
     List<Message> remove(Replica replica) {
         Subscription removed = Objects.requireNonNull(byMap.remove(replica.name()));
         subscriptions.remove(removed.subId);
+        deferred.forEach((partition, position) -> move(removed.replica.slice(partition), position));
         removed.repairs.values().forEach(Repair::cancel);
         Stream<Message> next = subscriptions.values().stream()
                 .filter(other -> other.tooMany)
@@ -93,6 +101,8 @@ final class Subscriptions {
     }
 
     void goOffline() {
+        deferred.forEach(this::moveTo);
+        deferred.clear();
         questions.clear();
         for (Subscription subscription : subscriptions.values()) {
             subscription.repairs.values().forEach(Repair::cancel);
@@ -152,6 +162,7 @@ final class Subscriptions {
 
     private void onSnapshot(Message.Snapshot chunk) {
         Position position = position(chunk.ref(), chunk.seq());
+        moveDeferred(chunk.partition());
         find(chunk.subId()).ifPresent(subscription -> {
             Slice slice = subscription.replica.slice(chunk.partition());
             // Also before, or what was removed and forgotten would outrank what is there now as another kind.
@@ -188,13 +199,25 @@ final class Subscriptions {
 
     private void onDelta(Message.Delta delta) {
         Position position = position(delta.ref(), delta.seq());
-        merge(delta.partition(), delta.entries(), position);
-        moveTo(delta.partition(), position);
+        int partition = delta.partition();
+        Position last = deferred.put(partition, position);
+        if (last != null && !isBefore(last, position) && !last.equals(position)) {
+            moveTo(partition, last); // this one came late, or is of another store
+        }
+        merge(partition, delta.entries(), position);
+        Set<Subscription> moved = new HashSet<>();
+        for (Entry entry : delta.entries()) {
+            Subscription subscription = byMap.get(entry.map());
+            if (subscription != null && moved.add(subscription)) {
+                move(subscription.replica.slice(partition), position);
+            }
+        }
     }
 
     /** A slice that is not caught up may lack what keeps an old cell: it is pruned once it is. */
     private void onFrontier(Message.Frontier frontier) {
         Position position = position(frontier.ref(), frontier.seq());
+        moveDeferred(frontier.partition());
         frontiers.put(new Place(position.storeId(), frontier.partition()), frontier.frontierMs());
         for (Subscription subscription : subscriptions.values()) {
             Repair repair = subscription.repairs.get(frontier.partition());
@@ -209,17 +232,24 @@ final class Subscriptions {
         moveTo(frontier.partition(), position);
     }
 
+    private void moveDeferred(int partition) {
+        Optional.ofNullable(deferred.remove(partition)).ifPresent(position -> moveTo(partition, position));
+    }
+
     private void moveTo(int partition, Position position) {
         for (Subscription subscription : subscriptions.values()) {
-            Slice slice = subscription.replica.slice(partition);
-            if (!slice.isCaughtUp()) {
-                continue;
-            }
-            if (slice.position().map(own -> isBefore(own, position)).orElse(true)) {
-                slice.reach(position);
-            } else if (slice.position().filter(own -> isBefore(position, own)).isPresent()) {
-                slice.pruneAgain(); // a change that came late may bring back what its store had forgotten by then
-            }
+            move(subscription.replica.slice(partition), position);
+        }
+    }
+
+    private static void move(Slice slice, Position position) {
+        if (!slice.isCaughtUp()) {
+            return;
+        }
+        if (slice.position().map(own -> isBefore(own, position)).orElse(true)) {
+            slice.reach(position);
+        } else if (slice.position().filter(own -> isBefore(position, own)).isPresent()) {
+            slice.pruneAgain(); // a change that came late may bring back what its store had forgotten by then
         }
     }
 
@@ -239,6 +269,7 @@ final class Subscriptions {
                 if (left.isPresent() && !slice.isCaughtUp() && !subscription.repairs.containsKey(partition)) {
                     Position now = new Position(
                             store.storeId(), store.incarnation(), left.get().seq());
+                    moveDeferred(partition);
                     reach(subscription, partition, now, OptionalLong.empty());
                 }
             }
@@ -250,6 +281,7 @@ final class Subscriptions {
         int partition = digest.partition();
         Replica replica = subscription.replica;
         Position position = position(digest.ref(), digest.seq());
+        moveDeferred(partition);
         Repair repair = subscription.repairs.computeIfAbsent(
                 partition,
                 none -> new Repair(
@@ -262,6 +294,7 @@ final class Subscriptions {
         find(subId).ifPresent(subscription -> {
             Repair repair = subscription.repairs.get(partition);
             if (repair != null) {
+                moveDeferred(partition);
                 repair.on(answer).ifPresent(questions::add);
                 endIfDone(subscription, partition, repair);
             }
