@@ -200,11 +200,12 @@ final class Subscriptions {
     private void onDelta(Message.Delta delta) {
         Position position = position(delta.ref(), delta.seq());
         int partition = delta.partition();
-        Position last = deferred.put(partition, position);
+        Position last = deferred.get(partition);
         if (last != null && !isBefore(last, position) && !last.equals(position)) {
             moveTo(partition, last); // this one came late, or is of another store
         }
         merge(partition, delta.entries(), position);
+        deferred.put(partition, position); // not before: if that fails, the next connection has to ask for it again
         Set<Subscription> moved = new HashSet<>();
         for (Entry entry : delta.entries()) {
             Subscription subscription = byMap.get(entry.map());

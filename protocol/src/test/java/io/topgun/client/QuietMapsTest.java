@@ -1,7 +1,11 @@
 package io.topgun.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Position;
 import java.util.List;
@@ -15,8 +19,17 @@ class QuietMapsTest {
 
     private final Subscriptions subscriptions = new Subscriptions(new Receding(() -> 0));
     private final Replica replica =
-            TestReplicas.create("m", MapKind.VALUES, new ClientClock(() -> 200, () -> 0, "me"), TestTurns.create());
+            TestReplicas.create("m", MapKind.VALUES, new ClientClock(this::nowMs, () -> 0, "me"), TestTurns.create());
     private long subId;
+    private boolean isFailing;
+
+    /** A merge asks for it. */
+    private long nowMs() {
+        if (isFailing) {
+            throw new IllegalStateException("as when the application has used up the heap");
+        }
+        return 200;
+    }
 
     @BeforeEach
     void subscribe() {
@@ -103,6 +116,15 @@ class QuietMapsTest {
         replica.slice(PARTITION).fallBehind();
         delta(0, 9);
         subscriptions.on(new Message.Synced(subId));
+        assertEquals(5, resumesAt());
+    }
+
+    @Test
+    void shouldNotBeMovedByWhatCouldNotBeMerged() {
+        snapshot(5);
+        List<Entry> entries = List.of(new Entry("m", "k", ValueCell.remove(Stamp.of(1, 0, "w"))));
+        isFailing = true;
+        assertThrows(IllegalStateException.class, () -> subscriptions.on(new Message.Delta(PARTITION, 0, 9, entries)));
         assertEquals(5, resumesAt());
     }
 }
