@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
  * What each member had when the cluster was last whole. Every node keeps one, and of those that meet behind a stop of all the latest
  * counts: who went first does not know who inherited. After Skeen, "Determining the last process to fail", ACM TOCS 3(1), 1985.
  *
- * @param generation rises when the members change, unless one alone is left; the same for those who stayed together
+ * @param generation rises when the members change or the store of one fails, unless one alone is left; the same for those who stayed together
  * @param had by address; as it is told to others, nothing unless one of them needs it
  */
 public record Roster(long generation, Map<String, Replicas> had) {
@@ -43,6 +43,7 @@ public record Roster(long generation, Map<String, Replicas> had) {
     /** One that is alone may be cut off: it keeps the others, to ask them, and does not get ahead of them. */
     private Roster renewed(ClusterView view, long latest) {
         Map<String, Replicas> now = new HashMap<>();
+        boolean hasLostOne = false;
         if (view.nodes().size() == 1) {
             now.putAll(had);
             now.replace(view.self().address(), view.own().replicas());
@@ -52,12 +53,17 @@ public record Roster(long generation, Map<String, Replicas> had) {
                 boolean hasFailed =
                         node.isLeaving() && node.isFaulty() && !node.id().equals(view.self());
                 now.put(node.id().address(), hasFailed ? Replicas.NONE : node.replicas());
+                hasLostOne |= hasFailed && !hadNothing(node);
             }
         }
         if (view.own().isLeaving()) {
             return new Roster(generation, now); // it still hears of the one that the others begin without it
         }
-        return new Roster(now.keySet().equals(had.keySet()) ? latest : latest + 1, now);
+        return new Roster(now.keySet().equals(had.keySet()) && !hasLostOne ? latest : latest + 1, now);
+    }
+
+    private boolean hadNothing(NodeInfo node) {
+        return Replicas.NONE.equals(had.get(node.id().address()));
     }
 
     private Roster learnt(ClusterView view, Map<NodeId, Roster> told) {
@@ -72,7 +78,8 @@ public record Roster(long generation, Map<String, Replicas> had) {
         for (NodeInfo node : view.nodes()) {
             long its = told.getOrDefault(node.id(), brief(view)).generation;
             boolean wentBefore = its > 0 && its < latest.generation;
-            if (node.hasNewDisk()) {
+            // A new disk may have been given copies of other partitions by the time that a later roster is told.
+            if (node.hasNewDisk() || (node.incarnation() == 1 && hadNothing(node))) {
                 now.put(node.id().address(), Replicas.NONE);
             } else if (wentBefore || node.replicas().equals(Replicas.NONE)) {
                 // Any other may be a member at a new address: its disk is trusted as long as it is not named.
