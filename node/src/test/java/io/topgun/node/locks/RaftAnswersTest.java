@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that are stopped, or asked, at the worst moment. */
+@Tag("slow")
 class RaftAnswersTest extends RaftServers {
 
     private RaftServer.Division division(long store) throws IOException {
@@ -109,7 +110,6 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
-    @Tag("slow")
     void shouldBeginAgainForALeaderAndForNoCandidateWhenItWasToldToEnd() throws Exception {
         startAll();
         stop(3);
@@ -128,7 +128,6 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
-    @Tag("slow")
     void shouldCatchUpWhenNobodyHeardItsFirstEntry() throws Exception {
         way = (there, kind, request) -> {
             if (kind == RaftPost.Kind.APPEND) {
@@ -152,7 +151,6 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepItsVotersWhenTheSnapshotOfAFormerLeaderComesLate() throws Exception {
         startAll();
         stop(3);
@@ -225,7 +223,6 @@ class RaftAnswersTest extends RaftServers {
     }
 
     @Test
-    @Tag("slow")
     void shouldKeepTheVotersOfASnapshotWhenItHasOnlySomeOfTheEntriesBehindIt() throws Exception {
         Set<Long> more = Set.of(1L, 2L, 3L, 4L);
         startAll();

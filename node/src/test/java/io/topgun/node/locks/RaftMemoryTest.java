@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The files of a voter as a full disk, a power cut or a person may leave them: it keeps its word, or has no part. */
+@Tag("slow")
 class RaftMemoryTest extends RaftServers {
     private void startAgainWithMeta(String left) throws IOException {
         stop(1);
@@ -155,7 +156,6 @@ class RaftMemoryTest extends RaftServers {
 
     /** Or a kill might leave it with the latest snapshot and voters from long ago, who would elect it. */
     @Test
-    @Tag("slow")
     void shouldNoteTheVotersThatComeWithASnapshotFirst() throws Exception {
         startAll();
         stop(3);

@@ -19,9 +19,11 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The files of a log as btrfs leaves them at a power cut: the newest is there, and what was done to those before is undone. */
+@Tag("slow")
 class RaftSegmentsTest extends RaftServers {
     private final List<Long> fences = new ArrayList<>();
 
