@@ -78,8 +78,7 @@ public record Roster(long generation, Map<String, Replicas> had) {
         for (NodeInfo node : view.nodes()) {
             long its = told.getOrDefault(node.id(), brief(view)).generation;
             boolean wentBefore = its > 0 && its < latest.generation;
-            // A new disk may have been given copies of other partitions by the time that a later roster is told.
-            if (node.hasNewDisk() || (node.incarnation() == 1 && hadNothing(node))) {
+            if (node.hasNewDisk()) {
                 now.put(node.id().address(), Replicas.NONE);
             } else if (wentBefore || node.replicas().equals(Replicas.NONE)) {
                 // Any other may be a member at a new address: its disk is trusted as long as it is not named.

@@ -10,6 +10,7 @@ import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Roster;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import java.util.stream.IntStream;
  */
 final class Holders {
     private final Supplier<Optional<Roster>> roster;
+    /** The addresses of new disks. They may have been given some copies by the time that a later roster is told, which still counts on them. */
+    private final Set<String> cameEmpty = new HashSet<>();
     /** Never changed once it is here. */
     private volatile Map<String, Replicas> last;
     /** Whether that is of this run: what a disk remembers may be older than what nodes do that are still to come. */
@@ -51,17 +54,22 @@ final class Holders {
             view.nodes().forEach(node -> now.put(node.id().address(), node.replicas()));
             last = now;
             isSeen = true;
-        } else if (isSeen) {
-            Map<String, Replicas> now = new HashMap<>(last);
+            cameEmpty.clear();
+            return;
+        }
+        if (view.isComplete() || view.nodes().size() > 1) { // before it joins, a node has not told what its disk has
             view.nodes().stream()
                     .filter(NodeInfo::hasNewDisk)
-                    .forEach(node -> now.put(node.id().address(), Replicas.NONE));
-            last = now;
-        } else {
-            Optional<Roster> latest = roster.get();
-            latest.ifPresent(known -> last = known.had());
-            isBehind = latest.isEmpty();
+                    .forEach(node -> cameEmpty.add(node.id().address()));
         }
+        Optional<Map<String, Replicas>> latest =
+                isSeen ? Optional.of(last) : roster.get().map(Roster::had);
+        Map<String, Replicas> now = new HashMap<>(latest.orElse(last));
+        if (!now.isEmpty()) {
+            cameEmpty.forEach(address -> now.put(address, Replicas.NONE));
+        }
+        last = now;
+        isBehind = latest.isEmpty();
     }
 
     /** Whether another member knows better, and is about to tell. */

@@ -130,17 +130,4 @@ class RosterTest {
         assertEquals(6, without.generation());
         assertEquals(without, without.after(view, told, false));
     }
-
-    @Test
-    void shouldStillKnowThatADiskWasLostWhenALaterOneIsTold() {
-        NodeInfo wiped = new NodeInfo(id("a"), 1, 1, "", true, false, Replicas.NONE);
-        Roster knowing = KEPT.after(view(wiped, node("b", STORED)), Map.of(id("a"), Roster.NONE), false);
-        Roster later = new Roster(6, Map.of("a", all(LIVE), "c", all(STORED)));
-        Map<NodeId, Roster> told = Map.of(id("a"), brief(5), id("c"), later);
-
-        ClusterView view = view(wiped.with(Replicas.NONE.with(0, LIVE)), node("b", STORED), node("c", STORED));
-        assertEquals(Replicas.NONE, knowing.after(view, told, false).had().get("a"));
-        ClusterView restarted = view(node("a", STORED), node("b", STORED), node("c", STORED));
-        assertEquals(all(LIVE), knowing.after(restarted, told, false).had().get("a"));
-    }
 }

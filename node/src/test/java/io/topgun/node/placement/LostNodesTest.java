@@ -8,7 +8,9 @@ import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.Awaited;
 import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.node.cluster.Replicas;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -117,7 +119,7 @@ class LostNodesTest extends SeenNodes {
     @Test
     void shouldNotWaitForWhatWasNeverWritten() {
         restarted(1, 4, 5);
-        empty(1);
+        nodes.put(1, new NodeInfo(new NodeId(address(1), 2), 1, 2, "", true, false, Replicas.NONE)); // no new disk
         empty(2);
         assertEquals(Set.of(0), missing(), "the first has come");
     }
