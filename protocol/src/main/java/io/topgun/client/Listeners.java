@@ -28,7 +28,7 @@ final class Listeners {
         for (Consumer<Set<String>> listener : all) {
             try {
                 listener.accept(keys);
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) { // Kotlin and Scala throw checked ones undeclared
                 LOG.log(Level.ERROR, "A listener of map " + map + " failed", e);
             }
         }

@@ -14,6 +14,7 @@ import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -139,11 +140,14 @@ class ReplicaTest {
 
     @Test
     void shouldTellTheOthersWhenAListenerThrows() {
-        replica.listeners().add(keys -> {
-            throw new IllegalStateException("as an application may");
-        });
+        replica.listeners().add(keys -> throwUndeclared(new IOException("as a listener in Kotlin may")));
         replica.listeners().add(told::addAll);
         replica.listeners().tell(Set.of(KEY));
         assertEquals(Set.of(KEY), told);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void throwUndeclared(Throwable checked) throws T {
+        throw (T) checked;
     }
 }
