@@ -57,14 +57,17 @@ final class ApplicationThreads implements Executor {
         callOneMore();
     }
 
-    /** For as long as a task waits one more thread is on its way, as those at work may all come to wait for it. */
-    private void callOneMore() {
+    /**
+     * For as long as a task waits one more thread is on its way, as those at work may all come to wait for it. To be called
+     * now and then, too, for when there was none to be had.
+     */
+    void callOneMore() {
         if (!tasks.isEmpty() && isCalled.compareAndSet(false, true)) {
             try {
-                waker.execute(() -> start(this::work));
-            } catch (OutOfMemoryError e) { // no thread even for that: the next task calls again
+                waker.execute(this::start);
+            } catch (OutOfMemoryError e) { // no thread even for that
                 isCalled.set(false);
-                LOG.log(Level.ERROR, "No thread for what the application does", e);
+                logNoThread(e);
             }
         }
     }
@@ -79,26 +82,36 @@ final class ApplicationThreads implements Executor {
         }
     }
 
-    private void start(Runnable task) {
+    private void start() {
         try {
-            while (!isStarted(task)) {
+            while (!isStarted()) {
                 Thread.sleep(AGAIN_AFTER_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (OutOfMemoryError e) { // even to sleep takes heap
+            isCalled.set(false);
         }
     }
 
-    private boolean isStarted(Runnable task) throws InterruptedException {
-        if (many.getPoolSize() >= MANY && many.getQueue().offer(task, FREE_WITHIN_MS, TimeUnit.MILLISECONDS)) {
-            return true;
-        }
+    private boolean isStarted() throws InterruptedException {
         try {
-            many.execute(task);
+            Runnable task = this::work;
+            if (many.getPoolSize() < MANY || !many.getQueue().offer(task, FREE_WITHIN_MS, TimeUnit.MILLISECONDS)) {
+                many.execute(task);
+            }
             return true;
         } catch (OutOfMemoryError e) { // the process may have no more threads; others may end
-            LOG.log(Level.ERROR, "No thread for what the application does", e);
+            logNoThread(e);
             return false;
+        }
+    }
+
+    private static void logNoThread(OutOfMemoryError why) {
+        try {
+            LOG.log(Level.ERROR, "No thread for what the application does", why);
+        } catch (RuntimeException | Error again) {
+            // no heap for that either
         }
     }
 }

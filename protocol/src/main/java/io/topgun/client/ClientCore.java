@@ -49,6 +49,7 @@ final class ClientCore implements Connection.Owner {
     private final ClientSettings settings;
     private final LongSupplier elapsedMs;
     private final ScheduledExecutorService timer;
+    private final ApplicationThreads threads;
     private final Turns turns;
     private final ClientClock clock;
     private final Receding receding;
@@ -75,7 +76,8 @@ final class ClientCore implements Connection.Owner {
                 1,
                 Thread.ofPlatform().name("topgun-client").daemon().factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
-        turns = new Turns(timer, new ApplicationThreads(Thread.currentThread().getContextClassLoader()));
+        threads = new ApplicationThreads(Thread.currentThread().getContextClassLoader());
+        turns = new Turns(timer, threads);
         clock = new ClientClock(
                 System::currentTimeMillis, elapsedMs, Long.toString(random.nextLong() >>> 2, Character.MAX_RADIX));
         receding = new Receding(elapsedMs);
@@ -255,25 +257,20 @@ final class ClientCore implements Connection.Owner {
     /** On another thread, so that what is written meanwhile goes in the same frame. */
     private void flushSoon() {
         if (!flushing && link.isLive()) {
-            flushing = true;
             turns.later(0, () -> {
                 flushing = false;
                 flush();
             });
+            flushing = true;
         }
     }
 
     private void flush() {
-        while (link.hasRoom()) {
-            Optional<Message> operations = sender.nextFrame();
-            if (operations.isEmpty()) {
-                return;
-            }
-            link.send(List.of(operations.get()));
-        }
+        link.drain(sender::nextFrame);
     }
 
     private void tick() {
+        threads.callOneMore();
         link.tick();
         sender.wake(elapsedMs.getAsLong());
         receding.drop();

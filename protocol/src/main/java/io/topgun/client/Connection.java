@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to a node, from the opening of its socket to its end: the greeting, the heartbeat, the frames. */
@@ -22,6 +23,8 @@ final class Connection implements WireClient.Listener {
     /** Frames that are not with the operating system yet, beyond which operations wait. */
     private static final int FRAMES_OUT_MAX = 16;
 
+    /** A constant, as a literal takes heap when it is first used. */
+    private static final String UNSENT = "a frame could not be made";
     /** The close code of RFC 6455. */
     private static final int GOING_AWAY = 1001;
     /** What is no better the next time. */
@@ -123,9 +126,24 @@ final class Connection implements WireClient.Listener {
         return state == State.LIVE;
     }
 
-    /** Whether it takes more operations now. */
-    boolean hasRoom() {
-        return isLive() && framesOut.get() < FRAMES_OUT_MAX;
+    boolean isOver() {
+        return state == State.OVER;
+    }
+
+    /** Sends frames for as long as there are some, and room for them. */
+    void drain(Supplier<Optional<Message>> frames) {
+        try {
+            while (isLive() && framesOut.get() < FRAMES_OUT_MAX) {
+                Optional<Message> next = frames.get();
+                if (next.isEmpty()) {
+                    return;
+                }
+                send(List.of(next.get()));
+            }
+        } catch (RuntimeException | Error e) {
+            lose(UNSENT); // what counts as sent is sent again only by the next connection
+            throw e;
+        }
     }
 
     /** Sends messages as one frame. What cannot be sent is lost with the connection. */

@@ -6,10 +6,12 @@ import io.topgun.protocol.ProtocolException;
 import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Keeps a connection to one of the nodes, as section 5 of docs/PROTOCOL.md tells it: where to go on, and when, once one is lost. */
 final class Link implements Connection.Owner {
@@ -47,6 +49,9 @@ final class Link implements Connection.Owner {
     /** Whether it has come to the end of the addresses since it was live. */
     private boolean hasTriedAll;
 
+    /** Whether the next connection is about to be opened. */
+    private boolean isDue;
+
     private int attempt;
     private boolean closed;
 
@@ -67,6 +72,7 @@ final class Link implements Connection.Owner {
     }
 
     void open() {
+        isDue = false;
         if (!closed) {
             connection = next();
             connection.open(addresses.current());
@@ -87,9 +93,9 @@ final class Link implements Connection.Owner {
         return addresses.known();
     }
 
-    /** Whether operations can be sent now. */
-    boolean hasRoom() {
-        return connection.hasRoom();
+    /** Sends as many frames as can be sent now. */
+    void drain(Supplier<Optional<Message>> frames) {
+        connection.drain(frames);
     }
 
     /** Sends messages as one frame. What cannot be sent is lost with the connection. */
@@ -100,6 +106,9 @@ final class Link implements Connection.Owner {
     /** Looks at the time, several times a second. */
     void tick() {
         connection.tick();
+        if (connection.isOver() && !isDue && !closed) {
+            goOn("an error while it ended"); // as when the application had used up the heap
+        }
         if (live && elapsedMs.getAsLong() - liveSinceMs >= STABLE_AFTER_MS) {
             attempt = 0;
             addresses.settle();
@@ -154,8 +163,9 @@ final class Link implements Connection.Owner {
     private void goOn(String why) {
         // Once, or a program that waits for its first contact would say nothing.
         boolean isNews = live || (!wasLive && attempt == 0);
-        LOG.log(isNews ? Level.INFO : Level.DEBUG, "No connection to {0}: {1}", addresses.current(), why);
+        URI lost = addresses.current();
         live = false;
+        owner.onLost(why); // no next one before that is done
         if (connection.wasSilent()) {
             patienceMs = Math.min(2 * patienceMs, PATIENCE_MS_MAX);
         }
@@ -163,8 +173,9 @@ final class Link implements Connection.Owner {
         wasUnreached &= hasNext;
         hasTriedAll |= !hasNext;
         long waitMs = hasNext ? random.nextInt(HOP_JITTER_MS) : BackOff.retryMs(attempt++, random.nextDouble());
-        turns.later(waitMs, this::open); // first, whatever becomes of the rest
-        owner.onLost(why);
+        turns.later(waitMs, this::open);
+        isDue = true;
+        LOG.log(isNews ? Level.INFO : Level.DEBUG, "No connection to {0}: {1}", lost, why);
     }
 
     /** Final once all have refused it that never had it; else once no node has taken it for long. */

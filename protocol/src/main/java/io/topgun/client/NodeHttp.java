@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import io.topgun.protocol.SharedHttp;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -11,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Plain HTTP to a node, beside its {@code /sync}, and with TLS if that has it. */
 final class NodeHttp {
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final SharedHttp CLIENT = new SharedHttp();
 
     private NodeHttp() {}
 
@@ -32,10 +33,12 @@ final class NodeHttp {
         token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         // The JDK completes its own future on the common pool, which the very work that a lock guards may keep busy.
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        CompletableFuture<?> exchange = CLIENT.sendAsync(
-                request.build(),
-                head -> BodySubscribers.mapping(
-                        BodySubscribers.ofByteArray(), body -> answer.complete(new Answer(head.statusCode(), body))));
+        CompletableFuture<?> exchange = CLIENT.get()
+                .sendAsync(
+                        request.build(),
+                        head -> BodySubscribers.mapping(
+                                BodySubscribers.ofByteArray(),
+                                body -> answer.complete(new Answer(head.statusCode(), body))));
         var unused = exchange.whenComplete((done, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);

@@ -296,9 +296,9 @@ final class Sender {
 
     private void confirm(PendingOp op, Level reached) {
         clock.observe(op.cell());
-        remove(op);
         op.replica.map().confirm(op.key, op);
         op.settle(turns, result -> result.complete(reached));
+        remove(op); // last: if any of that fails it is sent, and confirmed, again
     }
 
     private static ProtocolException refusal(PendingOp op, Rejection rejection) {

@@ -24,7 +24,7 @@ final class Turns implements Executor {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Set<Replica> touched = new LinkedHashSet<>();
-    private boolean telling;
+    private volatile boolean telling;
 
     /** {@code outside} runs what an application does, which may take long or wait. */
     Turns(ScheduledExecutorService timer, Executor outside) {
@@ -45,8 +45,7 @@ final class Turns implements Executor {
         try {
             R result = turn.get();
             if (!touched.isEmpty() && !telling) {
-                telling = true;
-                outside.execute(this::tell);
+                beginTelling();
             }
             return result;
         } finally {
@@ -69,7 +68,11 @@ final class Turns implements Executor {
         try {
             execute(turn);
         } catch (RuntimeException | Error e) {
-            LOG.log(Level.ERROR, "A turn failed", e);
+            try {
+                LOG.log(Level.ERROR, "A turn failed", e);
+            } catch (RuntimeException | Error again) {
+                // no heap for that either
+            }
         }
     }
 
@@ -83,9 +86,24 @@ final class Turns implements Executor {
         touched.add(replica);
     }
 
+    private void beginTelling() {
+        try {
+            telling = true;
+            outside.execute(this::tell);
+        } catch (RuntimeException | Error e) {
+            telling = false; // the next turn tries again
+            throw e;
+        }
+    }
+
     private void tell() {
-        for (Map<Replica, Set<String>> news = news(); !news.isEmpty(); news = news()) {
-            news.forEach((replica, keys) -> replica.listeners().tell(keys));
+        try {
+            for (Map<Replica, Set<String>> news = news(); !news.isEmpty(); news = news()) {
+                news.forEach((replica, keys) -> replica.listeners().tell(keys));
+            }
+        } catch (RuntimeException | Error e) {
+            telling = false;
+            throw e;
         }
     }
 

@@ -3,7 +3,6 @@ package io.topgun.protocol;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
@@ -50,12 +49,13 @@ public final class WireClient implements AutoCloseable {
     }
 
     private static final class Http {
-        static final HttpClient CLIENT = HttpClient.newHttpClient();
+        static final SharedHttp CLIENT = new SharedHttp();
     }
 
     private WireClient(URI uri, Duration within, Listener listener) {
         this.listener = listener;
         opening = Http.CLIENT
+                .get()
                 .newWebSocketBuilder()
                 .subprotocols("topgun.1")
                 .connectTimeout(within)

@@ -1,0 +1,27 @@
+package io.topgun.protocol;
+
+import java.net.http.HttpClient;
+import java.time.Duration;
+
+/** A client of the JDK for all of a process. An error on its one thread, as a moment without heap, ends it for good: then it is replaced. */
+public final class SharedHttp {
+    private HttpClient client = HttpClient.newHttpClient();
+
+    /** The one to use now. */
+    public synchronized HttpClient get() {
+        if (hasEnded()) {
+            client = HttpClient.newHttpClient();
+        }
+        return client;
+    }
+
+    /** This asks the thread, which may not have got to note its end for {@link HttpClient#isTerminated}. */
+    private boolean hasEnded() {
+        try {
+            return client.awaitTermination(Duration.ZERO);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
