@@ -32,21 +32,23 @@ final class Turns implements Executor {
         this.outside = outside;
     }
 
+    /** Takes no heap before the turn has begun: who has asked for it counts on that. */
     @Override
     public void execute(Runnable turn) {
-        call(() -> {
+        lock.lock();
+        try {
             turn.run();
-            return turn;
-        });
+            tellIfTouched();
+        } finally {
+            lock.unlock();
+        }
     }
 
     <R> R call(Supplier<R> turn) {
         lock.lock();
         try {
             R result = turn.get();
-            if (!touched.isEmpty() && !telling) {
-                beginTelling();
-            }
+            tellIfTouched();
             return result;
         } finally {
             lock.unlock();
@@ -86,7 +88,10 @@ final class Turns implements Executor {
         touched.add(replica);
     }
 
-    private void beginTelling() {
+    private void tellIfTouched() {
+        if (touched.isEmpty() || telling) {
+            return;
+        }
         try {
             telling = true;
             outside.execute(this::tell);
