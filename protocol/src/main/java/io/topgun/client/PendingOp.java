@@ -43,6 +43,8 @@ final class PendingOp implements Replica.Delta {
 
     /** One for each call that it carries out. */
     private final List<CompletableFuture<Level>> results = new ArrayList<>(List.of(new CompletableFuture<>()));
+    /** How many these are, or were until they were told: the outbox gives back what it has reckoned for them. */
+    private int calls = 1;
 
     private Function<Stamp, Cell> delta;
     private Stamp stamp;
@@ -102,6 +104,7 @@ final class PendingOp implements Replica.Delta {
     /** One more call is carried out by this. */
     void addCall() {
         results.add(new CompletableFuture<>());
+        calls++;
     }
 
     /** Tells each call by itself, as an application may have one wait for another. */
@@ -113,14 +116,17 @@ final class PendingOp implements Replica.Delta {
     /** Gives the one that is not needed any more now that a server has this, whose calls this has taken over. */
     Optional<PendingOp> takeOver() {
         Optional<PendingOp> other = contained.filter(op -> op.state != State.DONE);
-        other.ifPresent(op -> results.addAll(op.results));
+        other.ifPresent(op -> {
+            results.addAll(op.results);
+            calls += op.calls;
+        });
         contained = Optional.empty();
         return other;
     }
 
     /** How many calls it carries out. */
     int calls() {
-        return results.size();
+        return calls;
     }
 
     /** Whether the server that there is now is not known to have it, be it below the level wanted. */
