@@ -27,7 +27,7 @@ final class Outbox {
     /** What each takes beside its delta. */
     private static final int PER_OP_BYTES = 512;
     /** What each call takes that another one's write carries out. */
-    static final int PER_CALL_BYTES = 128;
+    private static final int PER_CALL_BYTES = 128;
 
     /**
      * What goes in one frame, but for a write that is larger itself: on a slow link each has to be answered before the connection is
