@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -36,6 +39,7 @@ final class RaftAnswers {
     private static final int ANSWERING_MAX = 16;
 
     private static final long NO_TERM = -1;
+    private static final long LOOK_AGAIN_MS = 1_000;
 
     private final RaftServer server;
     private final RaftMemory memory;
@@ -73,7 +77,7 @@ final class RaftAnswers {
 
     private synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         RaftRpcRequestProto head = request.getServerRequest();
-        RaftServer.Division division = division(head);
+        RaftServer.Division division = aliveDivision(head);
         boolean isOfVoter = division.getRaftConf().getPeer(RaftPeerId.valueOf(head.getRequestorId())) != null;
         if (isOfVoter && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
             wake(division.getInfo(), head);
@@ -106,7 +110,7 @@ final class RaftAnswers {
 
     /** At the beginning of a log Ratis takes one entry more for agreed on than it has compared, which may be one that nobody else has. */
     private synchronized AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
-        AppendEntriesReplyProto reply = server.appendEntries(
+        AppendEntriesReplyProto reply = appendWhileAlive(
                 request.hasPreviousLog()
                         ? request
                         : request.toBuilder()
@@ -119,8 +123,27 @@ final class RaftAnswers {
         return reply;
     }
 
+    /**
+     * A server that ends drops the entries that wait for its disk, and never answers for them. Nothing else ends the wait, not an interrupt
+     * either: the next question would be taken while they are on their way.
+     */
+    private AppendEntriesReplyProto appendWhileAlive(AppendEntriesRequestProto request) throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+        try {
+            while (reply.copy()
+                            .completeOnTimeout(null, LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)
+                            .join()
+                    == null) {
+                aliveDivision(request.getServerRequest());
+            }
+            return reply.join();
+        } catch (CompletionException e) {
+            throw new IOException("The entries are not written", e.getCause());
+        }
+    }
+
     private synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
-        RaftServer.Division division = division(request.getServerRequest());
+        RaftServer.Division division = aliveDivision(request.getServerRequest());
         SnapshotChunkProto sent = request.getSnapshotChunk();
         Chunk chunk = new Chunk(sent.getRequestId(), sent.getRequestIndex());
         if (chunk.index() > 0 && !chunk.equals(expected)) {
@@ -186,7 +209,12 @@ final class RaftAnswers {
         WholeFile.sync(snapshots.resolve(".."));
     }
 
-    private RaftServer.Division division(RaftRpcRequestProto head) throws IOException {
-        return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+    /** It may have ended while a question waited, and another server have its files by now. */
+    private RaftServer.Division aliveDivision(RaftRpcRequestProto head) throws IOException {
+        RaftServer.Division division = server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));
+        if (!division.getInfo().isAlive()) {
+            throw new IOException("This node's part in locks has ended meanwhile");
+        }
+        return division;
     }
 }

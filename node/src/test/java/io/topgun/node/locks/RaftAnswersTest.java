@@ -24,14 +24,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,10 +35,6 @@ import org.junit.jupiter.api.Test;
 /** Servers that are stopped, or asked, at the worst moment. */
 @Tag("slow")
 class RaftAnswersTest extends RaftServers {
-
-    private RaftServer.Division division(long store) throws IOException {
-        return server(store).server().getDivision(RaftGroupId.valueOf(GROUP));
-    }
 
     /** Whether a question brings an entry with so many voters, and so many from before. */
     private static boolean brings(RaftPost.Kind kind, byte[] request, int voters, int before) throws IOException {
@@ -345,13 +337,6 @@ class RaftAnswersTest extends RaftServers {
         start(2);
 
         assertEquals(1, storeOf(leader()));
-    }
-
-    private static RaftRpcRequestProto.Builder from(long store) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(ByteString.copyFromUtf8(Long.toHexString(store)))
-                .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                        .setId(RaftGroupId.valueOf(GROUP).toByteString()));
     }
 
     private Callable<byte[]> append(long first, int count) {

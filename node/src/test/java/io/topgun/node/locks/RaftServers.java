@@ -17,6 +17,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +79,17 @@ abstract class RaftServers {
 
     Raft server(long store) {
         return Objects.requireNonNull(running.get(store));
+    }
+
+    RaftServer.Division division(long store) throws IOException {
+        return server(store).server().getDivision(RaftGroupId.valueOf(GROUP));
+    }
+
+    static RaftRpcRequestProto.Builder from(long store) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(ByteString.copyFromUtf8(Long.toHexString(store)))
+                .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                        .setId(RaftGroupId.valueOf(GROUP).toByteString()));
     }
 
     void start(long store) throws IOException {
