@@ -61,7 +61,7 @@ final class Raft implements AutoCloseable {
 
     private Raft(RaftServer server, Standing group, LockMachine machine, RaftMemory memory, TimeDuration changeWithin) {
         this.server = server;
-        this.answers = new RaftAnswers(server, memory);
+        this.answers = new RaftAnswers(server, memory, machine::hasLogFailed);
         this.group = group;
         this.machine = machine;
         this.changeWithin = changeWithin;

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -43,6 +44,7 @@ final class RaftAnswers {
 
     private final RaftServer server;
     private final RaftMemory memory;
+    private final BooleanSupplier hasLogFailed;
     private final Semaphore answering = new Semaphore(ANSWERING_MAX);
     private volatile long wokenTerm = NO_TERM;
     private Chunk expected = new Chunk("", 0);
@@ -50,9 +52,10 @@ final class RaftAnswers {
     /** A part of a snapshot, as one attempt to send it numbers them. */
     private record Chunk(String attempt, int index) {}
 
-    RaftAnswers(RaftServer server, RaftMemory memory) {
+    RaftAnswers(RaftServer server, RaftMemory memory, BooleanSupplier hasLogFailed) {
         this.server = server;
         this.memory = memory;
+        this.hasLogFailed = hasLogFailed;
     }
 
     byte[] to(RaftPost.Kind kind, byte[] request) throws IOException {
@@ -108,14 +111,16 @@ final class RaftAnswers {
         return term == wokenTerm;
     }
 
-    /** At the beginning of a log Ratis takes one entry more for agreed on than it has compared, which may be one that nobody else has. */
     private synchronized AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
-        AppendEntriesReplyProto reply = appendWhileAlive(
-                request.hasPreviousLog()
-                        ? request
-                        : request.toBuilder()
-                                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
-                                .build());
+        AppendEntriesRequestProto.Builder mended = request.toBuilder();
+        if (!request.hasPreviousLog()) {
+            // Ratis takes one entry more for agreed on than it has compared, which nobody else may have.
+            mended.setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
+        }
+        if (hasLogFailed.getAsBoolean()) {
+            mended.clearEntries(); // it still learns who leads, for those who ask this node
+        }
+        AppendEntriesReplyProto reply = write(mended.build());
         if (reply.getResult() != AppendResult.NOT_LEADER) {
             wokenTerm = NO_TERM;
         }
@@ -124,17 +129,21 @@ final class RaftAnswers {
     }
 
     /**
-     * A server that ends drops the entries that wait for its disk, and never answers for them. Nothing else ends the wait, not an interrupt
-     * either: the next question would be taken while they are on their way.
+     * Fails if the server ends or its log has failed. Ratis never answers for entries that still waited for the disk then, and acknowledges
+     * those that replace earlier ones without writing them.
      */
-    private AppendEntriesReplyProto appendWhileAlive(AppendEntriesRequestProto request) throws IOException {
+    private AppendEntriesReplyProto write(AppendEntriesRequestProto request) throws IOException {
+        DivisionInfo here = aliveDivision(request.getServerRequest()).getInfo();
         CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
         try {
-            while (reply.copy()
-                            .completeOnTimeout(null, LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)
-                            .join()
-                    == null) {
-                aliveDivision(request.getServerRequest());
+            while (!reply.isDone() && here.isAlive() && !hasLogFailed.getAsBoolean()) {
+                // No interrupt ends this: the next question would be taken while entries are on their way.
+                reply.copy()
+                        .completeOnTimeout(null, LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+            if (!reply.isDone() || hasLogFailed.getAsBoolean()) {
+                throw new IOException("The log of locks has ended, or cannot be written");
             }
             return reply.join();
         } catch (CompletionException e) {

@@ -56,7 +56,8 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
+        // Files go with each snapshot. A log that is closed while it evicts one from its cache waits for good.
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, Integer.MAX_VALUE);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1); // with each snapshot, also where a test has many
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MESSAGE);

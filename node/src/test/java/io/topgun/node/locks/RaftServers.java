@@ -2,8 +2,10 @@ package io.topgun.node.locks;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -53,6 +58,8 @@ abstract class RaftServers {
     final Set<Long> deaf = ConcurrentHashMap.newKeySet();
 
     volatile Way way = Raft::answer;
+
+    private final ExecutorService answering = Executors.newCachedThreadPool();
 
     /** What becomes of a question to one who is reached. */
     @FunctionalInterface
@@ -101,11 +108,23 @@ abstract class RaftServers {
             if (there == null || mute.contains(store) || deaf.contains(Raft.storeId(peer))) {
                 throw new IOException(peer + " does not answer");
             }
-            return way.ask(there, kind, request);
+            return remotely(() -> way.ask(there, kind, request));
         };
         RaftPace pace = new RaftPace(() -> System.nanoTime() + passedNanos.get(), electionMs, SNAPSHOT_EVERY);
         Standing group = new Standing(GROUP, voters, false, false);
         running.put(store, Raft.start(disk(store), store, group, peers, pace));
+    }
+
+    /** As between nodes: who asks can be interrupted, and who answers notices nothing of that. */
+    private byte[] remotely(Callable<byte[]> answer) throws IOException {
+        try {
+            return answering.submit(answer).get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        }
     }
 
     void stop(long store) throws IOException {
@@ -113,6 +132,12 @@ abstract class RaftServers {
     }
 
     @AfterEach
+    void end() throws IOException, InterruptedException {
+        stop();
+        answering.shutdown();
+        assertTrue(answering.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS), "A question is never answered");
+    }
+
     void stop() throws IOException {
         for (long store : running.keySet()) {
             stop(store);

@@ -16,11 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -44,31 +41,6 @@ class RaftTest extends RaftServers {
         start(2);
         start(3);
         assertEquals(fence, acquire("a", "ada"));
-    }
-
-    /** Each term begins a file, so most entries still wait for the disk. */
-    @Test
-    void shouldKeepNobodyWaitingForEntriesThatItDropsAsItEnds() throws Exception {
-        int terms = 1_000;
-        AppendEntriesRequestProto.Builder request =
-                AppendEntriesRequestProto.newBuilder().setServerRequest(from(2)).setLeaderTerm(terms);
-        for (int index = 0; index < terms; index++) {
-            request.addEntriesBuilder()
-                    .setTerm(index + 1)
-                    .setIndex(index)
-                    .setMetadataEntry(MetadataProto.getDefaultInstance());
-        }
-        start(1);
-        FutureTask<byte[]> answer = new FutureTask<>(
-                () -> server(1).answer(RaftPost.Kind.APPEND, request.build().toByteArray()));
-        Thread.ofPlatform().daemon().start(answer);
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> division(1).getRaftLog().getNextIndex() == terms);
-
-        stop(1);
-
-        await().atMost(PATIENCE).until(answer::isDone);
     }
 
     @Test
@@ -112,7 +84,7 @@ class RaftTest extends RaftServers {
         deaf.add(3L);
         startAll();
         long fence = acquire("a", "ada");
-        stop(leader().leader());
+        stop(storeOf(leader()));
         mute.clear();
         deaf.clear();
         assertEquals(fence, acquire("a", "ada"));

@@ -1,0 +1,75 @@
+package io.topgun.node.locks;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.junit.jupiter.api.Test;
+
+/** Entries that do not get to the disk are not acknowledged, and nobody waits for them for good. */
+class RaftUnwrittenTest extends RaftServers {
+    /** The second server, as the leader of the last of these terms, sends the first its log, which has an entry for each. */
+    private AppendResult append(long... terms) throws IOException {
+        AppendEntriesRequestProto.Builder request =
+                AppendEntriesRequestProto.newBuilder().setServerRequest(from(2)).setLeaderTerm(terms[terms.length - 1]);
+        for (int index = 0; index < terms.length; index++) {
+            request.addEntriesBuilder()
+                    .setTerm(terms[index])
+                    .setIndex(index)
+                    .setMetadataEntry(MetadataProto.getDefaultInstance());
+        }
+        return AppendEntriesReplyProto.parseFrom(
+                        server(1).answer(RaftPost.Kind.APPEND, request.build().toByteArray()))
+                .getResult();
+    }
+
+    @Test
+    void shouldNotAcknowledgeWhatReplacesItsEntriesWhenItsLogHasFailedWhileItLed() throws Exception {
+        start(1);
+        assertEquals(AppendResult.SUCCESS, append(1, 1, 1, 1, 1));
+        Files.createSymbolicLink(file(1, "current/log_inprogress_5"), Path.of("nowhere/log"));
+        mute.add(3L);
+        start(3);
+        await().atMost(PATIENCE).until(() -> server(1).machine().hasLogFailed());
+        stop(3);
+
+        assertThrows(IOException.class, () -> append(1, 1_000));
+    }
+
+    @Test
+    void shouldKnowWhoLeadsWhenItsLogHasFailed() throws Exception {
+        electionMs = 60_000; // it does not miss a leader meanwhile
+        start(1);
+        server(1).machine().notifyLogFailed(new IOException("No space left on device"), null);
+
+        assertThrows(IOException.class, () -> append(1));
+
+        assertEquals(2, server(1).leader());
+    }
+
+    /** Each term begins a file, so most entries still wait for the disk. */
+    @Test
+    void shouldKeepNobodyWaitingForEntriesThatItDropsAsItEnds() throws Exception {
+        long[] terms = LongStream.rangeClosed(1, 1_000).toArray();
+        start(1);
+        FutureTask<AppendResult> answer = new FutureTask<>(() -> append(terms));
+        Thread.ofPlatform().daemon().start(answer);
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> division(1).getRaftLog().getNextIndex() == terms.length);
+
+        stop(1);
+
+        await().atMost(PATIENCE).until(answer::isDone);
+    }
+}
