@@ -71,3 +71,15 @@ describe('what keeps changing', () => {
     expect(await change(20_000_000, 200)).toBe(60);
   });
 });
+
+describe('what could not be packed', () => {
+  it('is saved later, though nothing changes any more', async () => {
+    vi.spyOn(replica, 'kept').mockImplementationOnce(() => {
+      throw new RangeError('Array buffer allocation failed');
+    });
+    await change(10, 1);
+    expect(savedAtMs).toHaveLength(0);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(savedAtMs).toHaveLength(1);
+  });
+});

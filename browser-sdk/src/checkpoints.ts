@@ -106,24 +106,10 @@ export class Checkpoints {
     const store = await this.#settings.store;
     const settled = this.#settled;
     this.#settled = [];
-    const taken: [Replica, number][] = [];
-    const slices: StoredSlice[] = [];
-    let since = performance.now();
-    for (const [replica, partition] of this.#dirty()) {
-      replica.dirty.delete(partition);
-      taken.push([replica, partition]);
-      const slice = packed(replica, partition);
-      slices.push(slice);
-      this.#restsUntilMs = Math.min(
-        Math.max(this.#restsUntilMs, since - CREDIT_MS) + slice.block.length / BYTES_PER_MS,
-        since + REST_MAX_MS,
-      );
-      if (atOnce || performance.now() - since < BUSY_MS) continue;
-      await new Promise((resolve) => setTimeout(resolve));
-      since = performance.now();
-    }
-    if (settled.length === 0 && slices.length === 0) return;
+    const dirty = this.#dirty();
+    if (settled.length === 0 && dirty.length === 0) return;
     try {
+      const slices = await this.#pack(dirty, atOnce);
       await store.commit({ slices, settled, clockMs: this.#settings.clock.highWaterMs });
       this.#settings.onError(undefined);
     } catch (error) {
@@ -135,12 +121,30 @@ export class Checkpoints {
       await freed.catch(() => {
         this.#settled = settled.concat(this.#settled);
       });
-      for (const [replica, partition] of taken) {
+      for (const [replica, partition] of dirty) {
         replica.dirty.add(partition);
         this.#leaving.add(replica);
       }
       this.#retry();
     }
+  }
+
+  async #pack(dirty: [Replica, number][], atOnce: boolean): Promise<StoredSlice[]> {
+    const slices: StoredSlice[] = [];
+    let since = performance.now();
+    for (const [replica, partition] of dirty) {
+      replica.dirty.delete(partition);
+      const slice = packed(replica, partition);
+      slices.push(slice);
+      this.#restsUntilMs = Math.min(
+        Math.max(this.#restsUntilMs, since - CREDIT_MS) + slice.block.length / BYTES_PER_MS,
+        since + REST_MAX_MS,
+      );
+      if (atOnce || performance.now() - since < BUSY_MS) continue;
+      await new Promise((resolve) => setTimeout(resolve));
+      since = performance.now();
+    }
+    return slices;
   }
 
   /** After a full disk, say: no sooner than the rest of the page can do something about it. */
