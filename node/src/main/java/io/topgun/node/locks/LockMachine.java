@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -45,6 +46,7 @@ final class LockMachine extends BaseStateMachine {
     private long term;
     private LogEntryProto lastVoters = LogEntryProto.getDefaultInstance();
     private volatile boolean isPaused;
+    private volatile CompletableFuture<Void> truncation = CompletableFuture.completedFuture(null);
     private final AtomicBoolean hasLogFailed = new AtomicBoolean();
 
     /** An answer that does not leave this process. */
@@ -161,7 +163,15 @@ final class LockMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Void> truncate(long fromIndex) {
-        return memory.truncation();
+        truncation = memory.truncation();
+        return truncation;
+    }
+
+    /** To be called when Ratis is through with the entries of a leader: it does not tell that it could not drop those that they replace. */
+    void checkTruncation() {
+        if (truncation.state() != Future.State.SUCCESS) {
+            notifyLogFailed(new IOException("Entries that a leader has replaced are not dropped"), null);
+        }
     }
 
     @Override

@@ -61,7 +61,7 @@ final class Raft implements AutoCloseable {
 
     private Raft(RaftServer server, Standing group, LockMachine machine, RaftMemory memory, TimeDuration changeWithin) {
         this.server = server;
-        this.answers = new RaftAnswers(server, memory, machine::hasLogFailed);
+        this.answers = new RaftAnswers(server, memory, machine);
         this.group = group;
         this.machine = machine;
         this.changeWithin = changeWithin;
@@ -126,7 +126,6 @@ final class Raft implements AutoCloseable {
     private void endWithoutLog() throws IOException {
         Path current =
                 division().getRaftStorage().getStorageDir().getCurrentDir().toPath();
-        RaftAnswers.syncSnapshot(division());
         close();
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(current, "log_*")) {
             for (Path segment : segments) {
@@ -351,13 +350,13 @@ final class Raft implements AutoCloseable {
         return new LockAnswer.Elsewhere(leader == null ? 0 : storeId(leader.getId()));
     }
 
-    /** Ratis does not wait for a server that is ending itself, and has its files till then. */
+    /** Ratis waits neither for a server that is ending itself nor for an answer that is begun, and both have its files till then. */
     @Override
     public synchronized void close() throws IOException {
         isToBeginAgain = true;
         server.close();
         long begun = System.nanoTime();
-        while (state() == LifeCycle.State.CLOSING) {
+        while (state() == LifeCycle.State.CLOSING || answers.isBusy()) {
             if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) > END_WITHIN_MS) {
                 throw new IOException("the log of locks has not closed within " + END_WITHIN_MS + " ms");
             }

@@ -1,15 +1,10 @@
 package io.topgun.node.locks;
 
-import io.topgun.node.files.WholeFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -44,7 +39,7 @@ final class RaftAnswers {
 
     private final RaftServer server;
     private final RaftMemory memory;
-    private final BooleanSupplier hasLogFailed;
+    private final LockMachine machine;
     private final Semaphore answering = new Semaphore(ANSWERING_MAX);
     private volatile long wokenTerm = NO_TERM;
     private Chunk expected = new Chunk("", 0);
@@ -52,10 +47,10 @@ final class RaftAnswers {
     /** A part of a snapshot, as one attempt to send it numbers them. */
     private record Chunk(String attempt, int index) {}
 
-    RaftAnswers(RaftServer server, RaftMemory memory, BooleanSupplier hasLogFailed) {
+    RaftAnswers(RaftServer server, RaftMemory memory, LockMachine machine) {
         this.server = server;
         this.memory = memory;
-        this.hasLogFailed = hasLogFailed;
+        this.machine = machine;
     }
 
     byte[] to(RaftPost.Kind kind, byte[] request) throws IOException {
@@ -76,6 +71,11 @@ final class RaftAnswers {
         } finally {
             answering.release();
         }
+    }
+
+    /** Whether a question is being answered, which may write files. */
+    boolean isBusy() {
+        return answering.availablePermits() < ANSWERING_MAX;
     }
 
     private synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
@@ -117,7 +117,7 @@ final class RaftAnswers {
             // Ratis takes one entry more for agreed on than it has compared, which nobody else may have.
             mended.setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
         }
-        if (hasLogFailed.getAsBoolean()) {
+        if (machine.hasLogFailed()) {
             mended.clearEntries(); // it still learns who leads, for those who ask this node
         }
         AppendEntriesReplyProto reply = write(mended.build());
@@ -135,16 +135,19 @@ final class RaftAnswers {
     private AppendEntriesReplyProto write(AppendEntriesRequestProto request) throws IOException {
         DivisionInfo here = aliveDivision(request.getServerRequest()).getInfo();
         CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+        while (!reply.isDone() && here.isAlive() && !machine.hasLogFailed()) {
+            // No interrupt ends this: the next question would be taken while entries are on their way.
+            reply.exceptionally(failure -> null)
+                    .completeOnTimeout(null, LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        if (here.isAlive()) {
+            machine.checkTruncation();
+        }
+        if (!reply.isDone() || machine.hasLogFailed()) {
+            throw new IOException("The log of locks has ended, or cannot be written");
+        }
         try {
-            while (!reply.isDone() && here.isAlive() && !hasLogFailed.getAsBoolean()) {
-                // No interrupt ends this: the next question would be taken while entries are on their way.
-                reply.copy()
-                        .completeOnTimeout(null, LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)
-                        .join();
-            }
-            if (!reply.isDone() || hasLogFailed.getAsBoolean()) {
-                throw new IOException("The log of locks has ended, or cannot be written");
-            }
             return reply.join();
         } catch (CompletionException e) {
             throw new IOException("The entries are not written", e.getCause());
@@ -205,17 +208,14 @@ final class RaftAnswers {
         return last != null && Math.min(last.getIndex(), log.getLastCommittedIndex()) >= index;
     }
 
-    /** Ratis does not, though the snapshot takes the place of its log. */
-    static void syncSnapshot(RaftServer.Division here) throws IOException {
-        Path snapshots =
-                here.getRaftStorage().getStorageDir().getStateMachineDir().toPath();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
-            for (Path file : files) {
-                WholeFile.sync(file);
-            }
+    /** Entries that follow it would be acknowledged, and lost with it. */
+    private void syncSnapshot(RaftServer.Division here) throws IOException {
+        try {
+            RaftSegments.syncSnapshot(here.getRaftStorage());
+        } catch (IOException e) {
+            machine.notifyLogFailed(e, null);
+            throw e;
         }
-        WholeFile.sync(snapshots);
-        WholeFile.sync(snapshots.resolve(".."));
     }
 
     /** It may have ended while a question waited, and another server have its files by now. */

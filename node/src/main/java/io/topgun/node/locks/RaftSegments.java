@@ -4,7 +4,9 @@ import static org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy.
 
 import io.topgun.node.files.WholeFile;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +59,7 @@ final class RaftSegments {
         if (endWithoutGap < appliedIndex || segments.stream().anyMatch(one -> one.last() > endWithoutGap)) {
             throw new IOException(dir + " lacks what was decided: a file is missing, damaged or cut short");
         }
+        syncSnapshot(storage);
         int keptFrom = behindLastGap(segments, snapshotIndex);
         for (Segment replaced : segments.subList(0, keptFrom)) {
             Files.delete(replaced.file());
@@ -67,6 +70,22 @@ final class RaftSegments {
             }
         }
         WholeFile.sync(dir);
+    }
+
+    /** Ratis does not sync one that it was sent, though that takes the place of its log. */
+    static void syncSnapshot(RaftStorage storage) throws IOException {
+        Path snapshots = storage.getStorageDir().getStateMachineDir().toPath();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
+            for (Path file : files) {
+                try {
+                    WholeFile.sync(file);
+                } catch (NoSuchFileException e) {
+                    // a later one of its own has replaced it meanwhile
+                }
+            }
+        }
+        WholeFile.sync(snapshots);
+        WholeFile.sync(snapshots.resolve(".."));
     }
 
     /** Nothing tells which is the later one, and Ratis would read from both. */

@@ -1,6 +1,7 @@
 package io.topgun.node.locks;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +18,6 @@ import java.util.Set;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,7 +95,7 @@ class RaftSegmentsTest extends RaftServers {
         acquire("a", "ada");
         Raft former = leader();
         long store = storeOf(former);
-        RaftLog log = former.server().getDivision(RaftGroupId.valueOf(GROUP)).getRaftLog();
+        RaftLog log = division(store).getRaftLog();
         mute.add(store);
         deaf.add(store);
         long unheardFrom = log.getNextIndex();
@@ -114,6 +114,18 @@ class RaftSegmentsTest extends RaftServers {
                 synced.stream()
                         .filter(path -> path.equals(names) || path.toString().startsWith(names + "/log_"))
                         .findFirst());
+    }
+
+    /** It may have been killed just as it was sent that. */
+    @Test
+    void shouldSyncTheSnapshotThatItFindsBeforeItsLog() throws Exception {
+        runAlone();
+
+        List<Path> synced = syncedWhile(1, () -> assertDoesNotThrow(() -> start(1)));
+
+        Path snapshot =
+                server(1).machine().getLatestSnapshot().getFiles().getFirst().getPath();
+        assertTrue(synced.subList(0, synced.indexOf(file(1, "current"))).contains(snapshot), synced::toString);
     }
 
     /** In their order. */

@@ -123,7 +123,7 @@ abstract class RaftServers {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause());
+            throw new IOException(e.getCause()); // a node does not answer then, whatever has failed
         }
     }
 

@@ -3,6 +3,7 @@ package io.topgun.node.locks;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,19 @@ class RaftUnwrittenTest extends RaftServers {
         stop(3);
 
         assertThrows(IOException.class, () -> append(1, 1_000));
+    }
+
+    /** As a leader it would take for written what has the index of one of those. */
+    @Test
+    void shouldKnowThatItsLogHasFailedWhenEntriesCannotBeDropped() throws Exception {
+        start(1);
+        append(1, 2, 2, 2, 2);
+        Files.delete(file(1, "current/log_inprogress_1"));
+        Files.createDirectories(file(1, "current/log_inprogress_1/undeletable"));
+
+        assertThrows(IOException.class, () -> append(1, 3));
+
+        assertTrue(server(1).machine().hasLogFailed());
     }
 
     @Test
