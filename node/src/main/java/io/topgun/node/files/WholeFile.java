@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 
 /** A file that is there as a whole or not at all, also behind a power failure or on a full disk. */
 public final class WholeFile {
@@ -24,5 +25,14 @@ public final class WholeFile {
         try (FileChannel channel = FileChannel.open(path)) {
             channel.force(true);
         }
+    }
+
+    /**
+     * As {@link #sync}, for a small file that nobody changes meanwhile and whose last sync may have failed: Linux takes its pages for written
+     * then (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). So they are written again, in place.
+     */
+    public static void syncAnew(Path file) throws IOException {
+        Files.write(file, Files.readAllBytes(file), StandardOpenOption.WRITE);
+        sync(file);
     }
 }

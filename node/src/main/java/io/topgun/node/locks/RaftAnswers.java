@@ -1,5 +1,6 @@
 package io.topgun.node.locks;
 
+import io.topgun.node.files.WholeFile;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -211,7 +212,7 @@ final class RaftAnswers {
     /** Entries that follow it would be acknowledged, and lost with it. */
     private void syncSnapshot(RaftServer.Division here) throws IOException {
         try {
-            RaftSegments.syncSnapshot(here.getRaftStorage());
+            RaftSegments.syncSnapshot(here.getRaftStorage(), WholeFile::sync);
         } catch (IOException e) {
             machine.notifyLogFailed(e, null);
             throw e;

@@ -152,6 +152,7 @@ final class RaftMemory {
     private long read(String name, long first) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(bytesOf(dir.resolve(name)));
         if (bytes.limit() == 2 * Long.BYTES && bytes.getLong(0) == ~bytes.getLong(Long.BYTES)) {
+            WholeFile.syncAnew(dir.resolve(name));
             return bytes.getLong(0);
         }
         WholeFile.replace(dir.resolve(name), mark(first));

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
  * The files of a voter's log. Ratis syncs the one that it begins, but not that it has renamed, cut or deleted those before. Behind a power
@@ -59,7 +60,7 @@ final class RaftSegments {
         if (endWithoutGap < appliedIndex || segments.stream().anyMatch(one -> one.last() > endWithoutGap)) {
             throw new IOException(dir + " lacks what was decided: a file is missing, damaged or cut short");
         }
-        syncSnapshot(storage);
+        syncSnapshot(storage, WholeFile::syncAnew);
         int keptFrom = behindLastGap(segments, snapshotIndex);
         for (Segment replaced : segments.subList(0, keptFrom)) {
             Files.delete(replaced.file());
@@ -73,12 +74,12 @@ final class RaftSegments {
     }
 
     /** Ratis does not sync one that it was sent, though that takes the place of its log. */
-    static void syncSnapshot(RaftStorage storage) throws IOException {
+    static void syncSnapshot(RaftStorage storage, CheckedConsumer<Path, IOException> sync) throws IOException {
         Path snapshots = storage.getStorageDir().getStateMachineDir().toPath();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
             for (Path file : files) {
                 try {
-                    WholeFile.sync(file);
+                    sync.accept(file);
                 } catch (NoSuchFileException e) {
                     // a later one of its own has replaced it meanwhile
                 }
@@ -112,7 +113,7 @@ final class RaftSegments {
         List<Segment> segments = new ArrayList<>();
         for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
             Path file = found.getPath();
-            WholeFile.sync(file); // Ratis takes all that it finds for synced, and acknowledges it
+            WholeFile.syncAnew(file); // Ratis takes all that it finds for synced, and acknowledges it
             LongSummaryStatistics indexes = new LongSummaryStatistics();
             LogSegment.readSegmentFile(
                     file.toFile(),

@@ -103,7 +103,7 @@ class RaftSegmentsTest extends RaftServers {
         await().atMost(PATIENCE).until(() -> log.getFlushIndex() >= unheardFrom && !leads(former));
         acquire("b", "bob");
 
-        List<Path> synced = syncedWhile(store, () -> {
+        List<Path> synced = filesWhile("jdk.FileForce", store, () -> {
             deaf.clear();
             await().atMost(PATIENCE).until(() -> log.getLastCommittedIndex() >= unheardFrom);
         });
@@ -121,25 +121,35 @@ class RaftSegmentsTest extends RaftServers {
     void shouldSyncTheSnapshotThatItFindsBeforeItsLog() throws Exception {
         runAlone();
 
-        List<Path> synced = syncedWhile(1, () -> assertDoesNotThrow(() -> start(1)));
+        List<Path> synced = filesWhile("jdk.FileForce", 1, () -> assertDoesNotThrow(() -> start(1)));
 
         Path snapshot =
                 server(1).machine().getLatestSnapshot().getFiles().getFirst().getPath();
         assertTrue(synced.subList(0, synced.indexOf(file(1, "current"))).contains(snapshot), synced::toString);
     }
 
-    /** In their order. */
-    private List<Path> syncedWhile(long store, Runnable meanwhile) throws IOException {
-        Path events = disk(store).resolve("syncs.jfr");
-        try (Recording syncs = new Recording()) {
-            syncs.enable("jdk.FileForce").withoutThreshold();
-            syncs.start();
+    /** Behind a sync that has failed, another one writes nothing. */
+    @Test
+    void shouldWriteTheLogThatItFindsAgain() throws Exception {
+        runAlone();
+
+        List<Path> written = filesWhile("jdk.FileWrite", 1, () -> assertDoesNotThrow(() -> start(1)));
+
+        assertTrue(written.contains(file(1, "current/log_inprogress_0")), written::toString);
+    }
+
+    /** Those of an event of the flight recorder, in their order. */
+    private List<Path> filesWhile(String event, long store, Runnable meanwhile) throws IOException {
+        Path events = disk(store).resolve("files.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable(event).withoutThreshold().with("throttle", "off");
+            recording.start();
             meanwhile.run();
-            syncs.dump(events);
+            recording.dump(events);
         }
         return RecordingFile.readAllEvents(events).stream()
                 .sorted(Comparator.comparing(RecordedEvent::getStartTime))
-                .map(sync -> Path.of(String.valueOf(sync.getString("path"))))
+                .map(one -> Path.of(String.valueOf(one.getString("path"))))
                 .toList();
     }
 }
