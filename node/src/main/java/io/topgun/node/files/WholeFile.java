@@ -28,7 +28,7 @@ public final class WholeFile {
     }
 
     /**
-     * As {@link #sync}, for a small file that nobody changes meanwhile and whose last sync may have failed: Linux takes its pages for written
+     * As {@link #sync}, for a file that fits into memory, that nobody changes, and whose last sync may have failed: Linux takes its pages for written
      * then (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). So they are written again, in place.
      */
     public static void syncAnew(Path file) throws IOException {

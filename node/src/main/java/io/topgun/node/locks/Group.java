@@ -62,7 +62,7 @@ final class Group {
         try {
             seat.resume();
         } catch (IOException | RuntimeException e) {
-            LOG.error("This node has no part in locks until {} can be read", seat.dir(), e);
+            LOG.error("This node has no part in locks until {} can be read and written", seat.dir(), e);
         }
     }
 

@@ -157,6 +157,9 @@ final class RaftAnswers {
 
     private synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division division = aliveDivision(request.getServerRequest());
+        if (machine.hasLogFailed()) {
+            throw new IOException("The log of locks cannot be written");
+        }
         SnapshotChunkProto sent = request.getSnapshotChunk();
         Chunk chunk = new Chunk(sent.getRequestId(), sent.getRequestIndex());
         if (chunk.index() > 0 && !chunk.equals(expected)) {
@@ -209,7 +212,7 @@ final class RaftAnswers {
         return last != null && Math.min(last.getIndex(), log.getLastCommittedIndex()) >= index;
     }
 
-    /** Entries that follow it would be acknowledged, and lost with it. */
+    /** Takes the log for failed if the snapshot cannot be synced: entries that follow would be acknowledged, and lost with it. */
     private void syncSnapshot(RaftServer.Division here) throws IOException {
         try {
             RaftSegments.syncSnapshot(here.getRaftStorage(), WholeFile::sync);

@@ -24,6 +24,8 @@ import org.apache.ratis.util.function.CheckedConsumer;
  */
 final class RaftSegments {
     private static final String OPEN = "log_inprogress_";
+    /** With their digests; not drafts, nor what others have put there. */
+    private static final String SNAPSHOTS = "snapshot.*_*[0-9]{,.md5}";
 
     private final Path dir;
 
@@ -61,6 +63,9 @@ final class RaftSegments {
             throw new IOException(dir + " lacks what was decided: a file is missing, damaged or cut short");
         }
         syncSnapshot(storage, WholeFile::syncAnew);
+        for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
+            WholeFile.syncAnew(found.getPath()); // Ratis takes all that it finds for synced, and acknowledges it
+        }
         int keptFrom = behindLastGap(segments, snapshotIndex);
         for (Segment replaced : segments.subList(0, keptFrom)) {
             Files.delete(replaced.file());
@@ -76,7 +81,7 @@ final class RaftSegments {
     /** Ratis does not sync one that it was sent, though that takes the place of its log. */
     static void syncSnapshot(RaftStorage storage, CheckedConsumer<Path, IOException> sync) throws IOException {
         Path snapshots = storage.getStorageDir().getStateMachineDir().toPath();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots, SNAPSHOTS)) {
             for (Path file : files) {
                 try {
                     sync.accept(file);
@@ -113,7 +118,6 @@ final class RaftSegments {
         List<Segment> segments = new ArrayList<>();
         for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
             Path file = found.getPath();
-            WholeFile.syncAnew(file); // Ratis takes all that it finds for synced, and acknowledges it
             LongSummaryStatistics indexes = new LongSummaryStatistics();
             LogSegment.readSegmentFile(
                     file.toFile(),

@@ -118,24 +118,28 @@ class RaftSegmentsTest extends RaftServers {
 
     /** It may have been killed just as it was sent that. */
     @Test
-    void shouldSyncTheSnapshotThatItFindsBeforeItsLog() throws Exception {
+    void shouldSyncTheSnapshotThatItFindsAndNothingBesideIt() throws Exception {
         runAlone();
+        Files.createDirectory(file(1, "sm/backup"));
 
         List<Path> synced = filesWhile("jdk.FileForce", 1, () -> assertDoesNotThrow(() -> start(1)));
 
-        Path snapshot =
-                server(1).machine().getLatestSnapshot().getFiles().getFirst().getPath();
-        assertTrue(synced.subList(0, synced.indexOf(file(1, "current"))).contains(snapshot), synced::toString);
+        assertTrue(synced.subList(0, synced.indexOf(file(1, "current"))).contains(snapshot()), synced::toString);
     }
 
     /** Behind a sync that has failed, another one writes nothing. */
     @Test
-    void shouldWriteTheLogThatItFindsAgain() throws Exception {
+    void shouldWriteWhatItFindsAgain() throws Exception {
         runAlone();
 
         List<Path> written = filesWhile("jdk.FileWrite", 1, () -> assertDoesNotThrow(() -> start(1)));
 
-        assertTrue(written.contains(file(1, "current/log_inprogress_0")), written::toString);
+        List<Path> found = List.of(file(1, "current/log_inprogress_0"), snapshot(), Path.of(snapshot() + ".md5"));
+        assertTrue(written.containsAll(found), written::toString);
+    }
+
+    private Path snapshot() {
+        return server(1).machine().getLatestSnapshot().getFiles().getFirst().getPath();
     }
 
     /** Those of an event of the flight recorder, in their order. */
