@@ -229,7 +229,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         if (source.isEmpty() || !source.get().node().equals(from) || !change.concerns(interests.maps())) {
             return false;
         }
-        if (!gathering.takes(change)) {
+        if (gathering.isFull()) {
             tellGathered();
         }
         gathering.add(SharedDelta.of(change, source.get()));
