@@ -37,10 +37,12 @@ final class EntryCodec<T> {
 
     private final ObjectMapper mapper;
     private final JavaType type;
+    private final FieldWriters fieldWriters;
 
     EntryCodec(ObjectMapper mapper, Type type) {
         this.mapper = mapper;
         this.type = mapper.constructType(type);
+        this.fieldWriters = new FieldWriters(mapper, this.type);
     }
 
     /** What an entry holds; empty if that is {@code null}. */
@@ -184,11 +186,10 @@ final class EntryCodec<T> {
     /** All of them: of a map the application's mapper may leave out what is null or empty. */
     private TokenBuffer json(Map<String, ?> fields) throws IOException {
         TokenBuffer json = new TokenBuffer(mapper, false);
-        ObjectWriter writer = mapper.writerFor(Object.class); // with the ids of types, if it is to write them
         json.writeStartObject();
         for (Map.Entry<String, ?> field : fields.entrySet()) {
             json.writeFieldName(field.getKey());
-            write(field.getValue(), writer, json);
+            write(field.getValue(), fieldWriters.of(field.getKey(), field.getValue()), json);
         }
         json.writeEndObject();
         return json;

@@ -35,6 +35,7 @@ import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -91,6 +92,25 @@ class EntryCodecTest {
         Cell tags = tagged.update(Map.of("tags", new ArrayList<>(List.of("a"))), LIMITS)
                 .apply(LATER);
         assertEquals(Optional.of(new Tagged(List.of("a"))), tagged.read(tags));
+    }
+
+    record Kennel(List<Pet> pets, long size, DayOfWeek open, Object any) {}
+
+    @Test
+    void shouldWriteTheTypeOfAFieldOnlyWhereItsDeclarationHasOne() {
+        Kennel kennel = new Kennel(new ArrayList<>(List.of(new Cat(7))), 5, DayOfWeek.MONDAY, "a");
+        Map<String, ?> fields = Map.of("pets", kennel.pets(), "size", 5L, "open", kennel.open(), "any", "a");
+        ObjectMapper typing = new ObjectMapper().activateDefaultTyping(LaissezFaireSubTypeValidator.instance);
+        for (ObjectMapper mapper : List.of(new ObjectMapper(), typing)) {
+            EntryCodec<Kennel> kennels = new EntryCodec<>(mapper, Kennel.class);
+            assertEquals(
+                    Optional.of(kennel),
+                    kennels.read(kennels.update(fields, LIMITS).apply(LATER)));
+            EntryCodec<Object> untyped = new EntryCodec<>(mapper, Object.class);
+            assertEquals(
+                    "m?{\"size\":5}",
+                    untyped.select("m", Map.of("size", 5L), LIMITS).name());
+        }
     }
 
     /** Services set that for their own objects. */
