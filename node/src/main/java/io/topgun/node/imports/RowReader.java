@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.JsonValues;
 import io.topgun.protocol.Limits;
@@ -45,7 +46,12 @@ final class RowReader {
         this.values = new JsonValues(limits);
         PushbackInputStream start = new PushbackInputStream(in, BYTE_ORDER_MARK.length);
         this.array = firstByte(start) == '[';
-        this.parser = new JsonFactory().createParser(start);
+        // A name within a value is bounded by nothing but the value, and the parser cannot go on behind one that it
+        // refuses.
+        StreamReadConstraints names = StreamReadConstraints.builder()
+                .maxNameLength(StreamReadConstraints.DEFAULT_MAX_STRING_LEN)
+                .build();
+        this.parser = JsonFactory.builder().streamReadConstraints(names).build().createParser(start);
         if (array) {
             parser.nextToken();
         }

@@ -1,6 +1,7 @@
 package io.topgun.node.imports;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.topgun.protocol.CborReader;
 import io.topgun.protocol.Limits;
@@ -56,6 +57,14 @@ class RowReaderTest {
     void shouldRefuseARowThatIsTooLarge() throws IOException {
         assertEquals(List.of("! VALUE_TOO_LARGE", "1"), rows("[\"" + "x".repeat(300_000) + "\", 1]"));
         assertEquals(List.of("! VALUE_TOO_LARGE", "1"), rows("[{\"a\":\"" + "x".repeat(300_000) + "\"}, 1]"));
+    }
+
+    @Test
+    void shouldTakeANameAsLongAsAValueMayBe() throws IOException {
+        byte[] row = ("{\"a\": {\"" + "x".repeat(100_000) + "\": 1}}").getBytes(StandardCharsets.UTF_8);
+        RowReader reader = new RowReader(new ByteArrayInputStream(row), Limits.defaults(), false);
+        assertInstanceOf(RowReader.Row.Good.class, reader.next().orElseThrow());
+        assertEquals(List.of("! VALUE_TOO_LARGE", "1"), rows("[[{\"" + "x".repeat(300_000) + "\": 1}], 1]"));
     }
 
     @Test
