@@ -42,10 +42,17 @@ class BackupIT {
 
     /** The command line's backup; gives its output. */
     private static String backUp(int exitCode, String... arguments) throws IOException, InterruptedException {
+        return backUp(Map.of(), exitCode, arguments);
+    }
+
+    private static String backUp(Map<String, String> environment, int exitCode, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command = NodeProcess.command();
         command.add("backup");
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(exitCode, process.waitFor(), output);
         return output;
@@ -194,6 +201,17 @@ class BackupIT {
             assertEquals(405, node.get("/backup").statusCode());
             assertTrue(backUp(1, "--url", url(node)).contains("TOPGUN_TOKEN"));
             assertEquals(200, post(node, "Authorization", "Bearer " + token));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldTakeATokenThatEndsALineAndPrintNone() throws Exception {
+        String token = "a-token-of-this-test";
+        try (NodeProcess node = NodeProcess.start(dir, "topgun.auth.tokens = [\"" + token + "\\n\"]")) {
+            backUp(Map.of("TOPGUN_TOKEN", token + "\r\n"), 0, "--url", url(node));
+            String refusal = backUp(Map.of("TOPGUN_TOKEN", token + "\nmore"), 1, "--url", url(node));
+            assertTrue(refusal.contains("TOPGUN_TOKEN") && !refusal.contains(token), refusal);
         }
     }
 

@@ -56,7 +56,7 @@ public final class Access {
     }
 
     private Access(List<String> tokens, Optional<SignedTokens> signed, Subjects subjects) {
-        this.tokens = List.copyOf(tokens);
+        this.tokens = tokens.stream().map(String::strip).toList();
         this.signed = signed;
         this.subjects = subjects;
     }
@@ -66,9 +66,12 @@ public final class Access {
         return tokens.isEmpty();
     }
 
-    /** Whether a token is one of those configured, or none is; takes the same time for every token of a length. */
+    /**
+     * Whether a token is one of those configured, or none is; takes the same time for every token of a length. White space around one does
+     * not count: out of a file it has a line break, which no header takes.
+     */
     public boolean isOperator(Optional<String> token) {
-        byte[] given = token.orElse("").getBytes(StandardCharsets.UTF_8);
+        byte[] given = token.orElse("").strip().getBytes(StandardCharsets.UTF_8);
         boolean found = isOpen();
         for (String one : tokens) {
             found |= MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), given);

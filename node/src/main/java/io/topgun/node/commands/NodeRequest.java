@@ -28,12 +28,21 @@ record NodeRequest(String method, URI url, Duration patience) {
                 .timeout(patience);
         String token = System.getenv("TOPGUN_TOKEN");
         if (token != null) {
-            request.header("Authorization", "Bearer " + token);
+            request.header("Authorization", bearer(token));
         }
         try (HttpClient http =
                 HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE).build()) {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         }
+    }
+
+    /** Checked here, as the client's own refusal would have the token in its text. */
+    private static String bearer(String token) throws IOException {
+        String stripped = token.strip();
+        if (stripped.chars().anyMatch(c -> c < ' ' || c == 0x7f || c > 0xff)) {
+            throw new IOException("TOPGUN_TOKEN has a character that no header takes");
+        }
+        return "Bearer " + stripped;
     }
 
     /** Prints an answer, or why there is none; returns the exit code. */
