@@ -3,7 +3,6 @@ package io.topgun.node;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
@@ -14,14 +13,9 @@ import io.topgun.protocol.Message;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,36 +28,6 @@ class ClockIT {
 
     @TempDir
     private Path dir;
-
-    /** What a node needs in its environment whose clock is set. */
-    private Map<String, String> fakedTime() throws IOException {
-        Optional<Path> library = library();
-        assumeTrue(library.isPresent(), "libfaketime is not installed (Debian package faketime)");
-        setClock(0);
-        return Map.of(
-                "LD_PRELOAD", library.orElseThrow().toString(),
-                "FAKETIME_TIMESTAMP_FILE", offset().toString(),
-                "FAKETIME_CACHE_DURATION", "1",
-                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                "FAKETIME_FORCE_MONOTONIC_FIX", "0");
-    }
-
-    private Path offset() {
-        return dir.resolve("offset");
-    }
-
-    private static Optional<Path> library() throws IOException {
-        try (Stream<Path> found = Files.find(
-                Path.of("/usr/lib"), 3, (path, attributes) -> path.endsWith("faketime/libfaketimeMT.so.1"))) {
-            return found.findFirst();
-        }
-    }
-
-    /** In one step, as readers meet it at any time. */
-    private void setClock(int seconds) throws IOException {
-        Path next = Files.writeString(dir.resolve("next"), (seconds < 0 ? "" : "+") + seconds);
-        Files.move(next, offset(), StandardCopyOption.ATOMIC_MOVE);
-    }
 
     private static List<ErrorCode> write(RawPeer peer, String key, long ms) throws IOException {
         ValueCell cell = ValueCell.set(Stamp.of(ms, 0, "w"), BadInput.ONE, Life.FOREVER);
@@ -80,12 +44,13 @@ class ClockIT {
     @Test
     @Tag("slow")
     void shouldTakeNoWritesWhileTheClockIsElsewhere() throws Exception {
-        try (NodeProcess node = NodeProcess.start(dir, "", fakedTime());
+        FakedClock clock = new FakedClock(dir);
+        try (NodeProcess node = NodeProcess.start(dir, "", clock.environment());
                 RawPeer peer = RawPeer.greeted(node.port(), "w")) {
             long now = System.currentTimeMillis();
             assertEquals(List.of(), write(peer, "a", now));
             for (int seconds : new int[] {3600, -3600}) {
-                setClock(seconds);
+                clock.set(seconds);
                 awaitReady(node, 503);
                 assertEquals(List.of(ErrorCode.NOT_PERSISTED), write(peer, "b", now));
                 String why = node.get("/health/ready").body();
@@ -94,7 +59,7 @@ class ClockIT {
                 peer.send(new Message.Ping(1));
                 long told = peer.expect(Message.Pong.class).clockMs();
                 assertTrue(Math.abs(told - System.currentTimeMillis()) < 30_000, "clients are told the time as it was");
-                setClock(0);
+                clock.set(0);
                 awaitReady(node, 200);
                 assertEquals(List.of(), write(peer, "b" + seconds, now));
             }
@@ -107,11 +72,13 @@ class ClockIT {
     @Test
     @Tag("slow")
     void shouldTakeTheTimeOfTheClusterThatItJoins() throws Exception {
-        Map<String, String> environment = fakedTime();
-        setClock(3600);
+        FakedClock clock = new FakedClock(dir);
+        clock.set(3600);
         try (NodeProcess first = NodeProcess.start(dir.resolve("first"), "");
                 NodeProcess late = NodeProcess.start(
-                        dir.resolve("data"), "topgun.cluster.seeds = [\"" + first.joinAddress() + "\"]", environment);
+                        dir.resolve("data"),
+                        "topgun.cluster.seeds = [\"" + first.joinAddress() + "\"]",
+                        clock.environment());
                 RawPeer peer = RawPeer.greeted(late.port(), "w")) {
             peer.expect(Message.Nodes.class);
             awaitReady(late, 503);
@@ -122,7 +89,7 @@ class ClockIT {
             assertTrue(Math.abs(now - System.currentTimeMillis()) < 30_000, "its clients are told the right time");
             assertEquals(List.of(), write(peer, "a", now), "by the other node");
             assertEquals(200, first.get("/health/ready").statusCode());
-            setClock(0);
+            clock.set(0);
             awaitReady(late, 200);
         }
     }

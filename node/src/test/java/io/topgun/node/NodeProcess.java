@@ -73,7 +73,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Starts a node with variables in its environment. */
-    static NodeProcess start(Path data, String settings, Map<String, String> environment) throws IOException {
+    public static NodeProcess start(Path data, String settings, Map<String, String> environment) throws IOException {
         ProcessBuilder builder = builder(data, "topgun.http.port = 0\n" + settings);
         builder.environment().putAll(environment);
         return new NodeProcess(builder.start());

@@ -84,7 +84,7 @@ public final class ImportCommand {
                         case Importer.Outcome outcome -> {
                             return new Ended(outcome, progress.seconds());
                         }
-                        case Importer.Elsewhere elsewhere -> welcome = elsewhere.welcome();
+                        case Importer.Again again -> welcome = again.welcome();
                     }
                 }
             }

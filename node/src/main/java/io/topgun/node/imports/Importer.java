@@ -51,7 +51,9 @@ final class Importer {
     private final SeenKeys seen = new SeenKeys(SEEN_KEYS_MAX);
     private final Rejected rejected = new Rejected();
     private final Backoff overload = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private Message.Welcome welcome;
     private ResumeState state;
+    private Stamps stamps;
     private long nextRow;
     private long savedNanos;
     /** The first row that the node refused: a later run begins with it, to tell of it again. */
@@ -60,6 +62,17 @@ final class Importer {
     private boolean exhausted;
     /** What it said when it refused for now. */
     private String why = "";
+
+    /** Whether the time that the stamps begin at is one to rely on. */
+    private enum Stamps {
+        /** It is that of the greeting, and no row has been answered. */
+        NEW,
+        /** The node has refused the first rows, maybe for its clock: with a time that is behind they would replace nothing. */
+        DOUBTED,
+        KEPT,
+        /** The node takes rows now, and its time is noted for a new run. */
+        REPLACED
+    }
 
     /** How a run ended. */
     sealed interface End {}
@@ -71,12 +84,14 @@ final class Importer {
         }
     }
 
-    /** Another node answers. Nothing tells that it is of the same cluster, so a new run is to send it all rows, with the same stamps. */
-    record Elsewhere(Message.Welcome welcome) implements End {}
+    /**
+     * A new run is to send all rows: with later stamps, or with the same to another node, as nothing tells that it is of the same cluster.
+     */
+    record Again(Message.Welcome welcome) implements End {}
 
     /** A run at the node that has greeted last. */
     Importer(ImportOptions options, RowFile file, Uplink uplink, Progress progress, Start start) throws IOException {
-        Message.Welcome welcome = start.welcome();
+        this.welcome = start.welcome();
         this.options = options;
         this.file = file;
         this.stateFile = start.stateFile();
@@ -85,11 +100,14 @@ final class Importer {
         this.level = welcome.highestLevel();
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
-        this.state = ResumeState.load(stateFile)
-                .orElseGet(
-                        () -> new ResumeState(Stamp.time(welcome.serverMs(), 0), uplink.writer(), welcome.nodeId(), 0))
-                .at(welcome.nodeId());
+        Optional<ResumeState> earlier = ResumeState.load(stateFile);
+        this.stamps = earlier.isPresent() ? Stamps.KEPT : Stamps.NEW;
+        this.state = earlier.orElseGet(() -> newState(welcome.serverMs())).at(welcome.nodeId());
         state.save(stateFile);
+    }
+
+    private ResumeState newState(long serverMs) {
+        return new ResumeState(Stamp.time(serverMs, 0), uplink.writer(), welcome.nodeId(), 0);
     }
 
     /** What a run begins with: the file of its {@link ResumeState}, which need not exist, and the greeting. */
@@ -106,15 +124,20 @@ final class Importer {
         while (!exhausted || !window.isEmpty()) {
             Optional<Message.Welcome> again = uplink.isUp() ? Optional.empty() : uplink.tryAgain();
             if (again.isPresent()) {
-                if (!again.get().nodeId().equals(state.nodeId())) {
-                    return new Elsewhere(again.get());
+                welcome = again.get();
+                if (!welcome.nodeId().equals(state.nodeId())) {
+                    return new Again(welcome);
                 }
-                level = again.get().highestLevel();
+                level = welcome.highestLevel();
                 window.unsendAll();
             }
             fill();
             send();
             receive();
+            if (stamps == Stamps.REPLACED) {
+                uplink.lose("beginning anew"); // what is still to be answered has the same ids
+                return new Again(welcome);
+            }
             saveNowAndThen();
             progress.show(nextRow - window.size(), file.read(), note());
         }
@@ -179,14 +202,29 @@ final class Importer {
     }
 
     /** Takes all that has come; waits for more only if there is nothing else to do. */
-    private void receive() throws InterruptedException {
+    private void receive() throws IOException, InterruptedException {
         boolean idle = exhausted || !window.hasRoom();
         Optional<Message> message = uplink.receive(idle ? TICK : NO_WAIT);
         while (message.isPresent()) {
             if (message.get() instanceof Message.Ack ack) {
+                judgeStamps(ack);
                 onAck(ack);
             }
             message = uplink.receive(NO_WAIT);
+        }
+    }
+
+    private void judgeStamps(Message.Ack ack) throws IOException {
+        boolean isTaking = !ack.runs().isEmpty();
+        if (stamps == Stamps.NEW && isTaking) {
+            stamps = Stamps.KEPT;
+        } else if (stamps == Stamps.NEW
+                && ack.rejections().stream().anyMatch(it -> it.code() == ErrorCode.NOT_PERSISTED)) {
+            stamps = Stamps.DOUBTED;
+            Files.deleteIfExists(stateFile);
+        } else if (stamps == Stamps.DOUBTED && isTaking) {
+            stamps = Stamps.REPLACED;
+            newState(ack.serverMs()).save(stateFile);
         }
     }
 
@@ -221,7 +259,7 @@ final class Importer {
     private void saveNowAndThen() throws IOException {
         long now = System.nanoTime();
         long done = Math.max(state.rows(), Math.min(refusedRow, window.firstOpen(nextRow)));
-        if (now - savedNanos > SAVE_EVERY_NANOS && done > state.rows()) {
+        if (stamps == Stamps.KEPT && now - savedNanos > SAVE_EVERY_NANOS && done > state.rows()) {
             state = state.withRows(done);
             state.save(stateFile);
             savedNanos = now;

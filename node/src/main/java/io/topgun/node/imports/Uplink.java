@@ -104,7 +104,8 @@ final class Uplink implements AutoCloseable {
         return Message.Hello.of(writer, token, System.currentTimeMillis(), "topgun-import");
     }
 
-    private void lose(String reason) {
+    /** Ends the connection; {@link #tryAgain} makes another. */
+    void lose(String reason) {
         link.ifPresent(Link::close);
         link = Optional.empty();
         if (hasAnswered) {

@@ -25,7 +25,7 @@ class ImporterTest {
         try (RowFile file = new RowFile(options.file());
                 Progress progress = new Progress(System.out, false, () -> 0, file.size())) {
             Importer.End end = new Importer(options, file, uplink, progress, start).run();
-            return assertInstanceOf(Importer.Elsewhere.class, end).welcome();
+            return assertInstanceOf(Importer.Again.class, end).welcome();
         }
     }
 
