@@ -76,8 +76,8 @@ public record Roster(long generation, Map<String, Replicas> had) {
         }
         Map<String, Replicas> now = new HashMap<>(latest.had);
         for (NodeInfo node : view.nodes()) {
-            long its = told.getOrDefault(node.id(), brief(view)).generation;
-            boolean wentBefore = its > 0 && its < latest.generation;
+            Roster its = told.getOrDefault(node.id(), brief(view));
+            boolean wentBefore = (its.generation > 0 && its.generation < latest.generation) || its.hadNothing(node);
             if (node.hasNewDisk()) {
                 now.put(node.id().address(), Replicas.NONE);
             } else if (wentBefore || node.replicas().equals(Replicas.NONE)) {
@@ -88,7 +88,10 @@ public record Roster(long generation, Map<String, Replicas> had) {
         return new Roster(latest.generation, now);
     }
 
-    /** What the others are to be told: all of it only where it is needed, and by one node, as it is as long as the directory. */
+    /**
+     * What the others are to be told: all of it only where it is needed, and by one node, as it is as long as the directory. And by one that
+     * has learnt that it was replaced, which its generation does not show any more.
+     */
     public Roster toTell(ClusterView view, Map<NodeId, Roster> told) {
         Roster brief = brief(view);
         boolean isNeeded = told.values().stream().anyMatch(other -> other.generation < brief.generation)
@@ -96,7 +99,8 @@ public record Roster(long generation, Map<String, Replicas> had) {
         boolean isFirst = view.nodes().stream()
                 .takeWhile(node -> !node.id().equals(view.self()))
                 .noneMatch(node -> node.isReachable() && told.getOrDefault(node.id(), NONE).generation == generation);
-        return isNeeded && isFirst && isLatest(told) && !view.isLasting() ? this : brief;
+        boolean wasReplaced = hadNothing(view.own()) && !view.own().replicas().equals(Replicas.NONE);
+        return ((isNeeded && isFirst) || wasReplaced) && isLatest(told) && !view.isLasting() ? this : brief;
     }
 
     private Roster brief(ClusterView view) {

@@ -85,6 +85,11 @@ final class Holders {
                 : had.of(partition) == ReplicaState.LIVE;
     }
 
+    /** Whether a node is remembered to have had no partition: what is on its disk is of before it was replaced. */
+    boolean hadNothing(NodeInfo node) {
+        return Replicas.NONE.equals(last.get(node.id().address()));
+    }
+
     /** Whether it is sure that what a node has of a partition does not count. Safe to be asked from any thread. */
     boolean isOutdated(NodeInfo node, int partition) {
         return isSeen && !had(node, partition);

@@ -23,6 +23,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The slots that should run and do not. A node that is away, or about to be, keeps its replicas' places for a while: it may be about
@@ -41,6 +42,8 @@ public final class Vacancies implements Demand {
     private final Holders holders;
     /** Nodes that are away or leaving, by address. */
     private final Map<String, Away> away = new HashMap<>();
+    /** Those that were, within their grace: a node is a member some time before it takes slots. */
+    private final Map<String, Away> back = new HashMap<>();
 
     /** Which slots each partition had when it had enough, as bits. */
     private final long[] numbers = new long[Partitions.COUNT];
@@ -73,10 +76,6 @@ public final class Vacancies implements Demand {
     private record Away(OptionalLong storeId, Replicas had, long toldMs, long sinceMs) {
         Away(NodeInfo node, long nowMs) {
             this(OptionalLong.of(node.storeId()), node.replicas(), nowMs, nowMs);
-        }
-
-        boolean holds(int partition) {
-            return had.of(partition).isRunning();
         }
     }
 
@@ -126,17 +125,18 @@ public final class Vacancies implements Demand {
                 long sinceMs = Math.min(nowMs, told.toldMs() + leaving.toMillis());
                 away.put(address, new Away(told.storeId(), told.had(), told.toldMs(), sinceMs));
             } else {
-                away.remove(address);
+                Optional.ofNullable(away.remove(address)).ifPresent(one -> back.put(address, one));
                 away.values().removeIf(one -> one.storeId().equals(OptionalLong.of(node.storeId())));
             }
         }
         away.entrySet().removeIf(one -> !isKept(one.getValue()) && !now.containsKey(one.getKey()));
+        back.values().removeIf(one -> !isKept(one));
         holders.observe(view);
         isBroken = !view.isWhole();
         expected = holders.last().isEmpty() && isBroken ? initialSize - now.size() : 0;
-        brokenMs = isBroken && expected <= 0 ? brokenMs : nowMs;
-        before = view.nodes();
         hasHeardOfAll |= view.isComplete();
+        brokenMs = isBroken && expected <= 0 && hasHeardOfAll ? brokenMs : nowMs;
+        before = view.nodes();
         // Who is not a member yet sees nobody.
         awaited = isBroken && view.isComplete() ? holders.awaited(view, leftMs(view, nowMs)) : Awaited.NOBODY;
     }
@@ -165,6 +165,10 @@ public final class Vacancies implements Demand {
 
     private boolean isKept(Away node) {
         return nowMs - node.sinceMs() < grace.toMillis();
+    }
+
+    private boolean keeps(@Nullable Away node, int partition) {
+        return node != null && isKept(node) && node.had().of(partition).isRunning();
     }
 
     /** Which slot of a partition a node runs. */
@@ -326,7 +330,9 @@ public final class Vacancies implements Demand {
         int returned = 0;
         int parted = 0;
         int unread = 0;
+        int heirs = 0;
         int handedOver = 0;
+        int kept = 0;
         boolean isLive = false;
         boolean isAboutToBe = false;
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
@@ -343,10 +349,12 @@ public final class Vacancies implements Demand {
             isLive |= state == ReplicaState.LIVE;
             isAboutToBe |= hadIt && state == ReplicaState.STORED;
             unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
+            heirs += isReadable && state == ReplicaState.STORED && !holders.hadNothing(node) ? 1 : 0;
+            kept += !isRunning && !isReadable && keeps(back.get(node.id().address()), partition) ? 1 : 0;
             handedOver += isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
         }
         boolean isHeirNext = isAboutToBe && !isLive && staying.stream().noneMatch(NodeInfo::hangs);
-        if ((running == empty && unread == 0) || isHeirNext) {
+        if ((running == empty && heirs == 0) || isHeirNext) {
             returned -= parted; // they were stopped behind this node: an heir of theirs goes first
         }
         int wanted = Math.min(replicationFactor, hosts);
@@ -358,11 +366,10 @@ public final class Vacancies implements Demand {
         if (areSomeToCome || isHolderFirst) {
             return Math.min(wanted - running, returned);
         }
-        int held = 0;
         for (Away node : away.values()) {
-            held += isKept(node) && node.holds(partition) ? 1 : 0;
+            kept += keeps(node, partition) ? 1 : 0;
         }
-        int missing = Math.max(wanted - running - held, Math.min(URGENT, wanted) - running);
+        int missing = Math.max(wanted - running - kept, Math.min(URGENT, wanted) - running);
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others.
         boolean isToBeRead = running == empty ? unread + handedOver > 0 : unread > 0 && running <= wanted;

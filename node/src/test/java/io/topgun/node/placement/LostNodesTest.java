@@ -59,6 +59,45 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(0, 1), missing(), "they are given up");
     }
 
+    @Test
+    void shouldCountTheWaitFromWhenItHasJoined() {
+        restarted(3, 4, 5);
+        empty(1);
+        haveAllTold = false;
+        nowMs = 2 * RECOVERY_MS;
+        missing();
+        empty(2);
+        haveAllTold = true;
+        assertEquals(Set.of(), missing());
+        nowMs += RECOVERY_MS;
+        assertEquals(Set.of(0, 1), missing());
+    }
+
+    @Test
+    void shouldNotTakeTheDiskOfANodeThatWasReplacedForThatOfAnHeir() {
+        restarted(1, 2, 3);
+        node(1, 2, false, ReplicaState.HANDED_OVER, -1);
+        node(4, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(), missing());
+    }
+
+    /** Its regions register only behind that, and its replicas would be copied to another node meanwhile. */
+    @Test
+    void shouldKeepThePlaceOfANodeThatIsBackUntilItTakesSlots() {
+        live(1, 0);
+        live(2, 1);
+        live(3, 2);
+        empty(4);
+        missing();
+        nodes.remove(3);
+        missing();
+        node(3, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(), missing(node -> node.storeId() != 3));
+        assertEquals(Set.of(2), missing());
+        nowMs = GRACE_MS;
+        assertEquals(Set.of(2), missing(node -> node.storeId() != 3));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"ABSENT", "HANDED_OVER", "STORED"})
     void shouldWantNoMoreWhatWasAskedForWhenTheOnlyOneToReadFromGoes(ReplicaState elsewhere) {
@@ -224,7 +263,11 @@ class LostNodesTest extends SeenNodes {
     @ParameterizedTest
     @CsvSource({"3, STORED", "4, STORED", "3, HANDED_OVER"})
     void shouldWaitForAnHeirWhenNodesWereStoppedOneByOne(int next, ReplicaState brought) {
-        restarted(2, 3);
+        Replicas live = all(ReplicaState.LIVE);
+        Replicas another =
+                Replicas.NONE.with(1, ReplicaState.NEW); // with none it would pass for a node that was replaced
+        vacancies =
+                vacancies(Map.of(address(1), Replicas.NONE, address(2), live, address(3), live, address(4), another));
         node(1, 2, false, ReplicaState.HANDED_OVER, -1);
         node(2, 2, false, ReplicaState.HANDED_OVER, -1);
         nowMs = GRACE_MS;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -104,6 +105,30 @@ class RecoveryLawsTest {
         List<Integer> holders = nodes.holders();
         MEMBERS.forEach(nodes::kill);
         MEMBERS.stream().filter(node -> !holders.contains(node)).forEach(nodes::start);
+        assertWaitsFor(holders.getLast(), nodes);
+    }
+
+    /** By then its roster is the latest, and does not show any more that it went before. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldNotBeginFromANodeThatWasReplacedWhenOneDecidesThatComesAfterItHasLearntSo(int which) {
+        SimulatedNodes nodes = written();
+        nodes.start(SPARE);
+        int replaced = nodes.holders().get(which);
+        nodes.kill(replaced);
+        nodes.pass(70);
+        nodes.write();
+        nodes.pass(1);
+        List<Integer> holders = nodes.holders();
+        List<Integer> all = IntStream.rangeClosed(SPARE, MEMBERS.size()).boxed().toList();
+        all.forEach(nodes::kill);
+        List<Integer> others = all.stream()
+                .filter(node -> node != replaced && !holders.contains(node))
+                .toList();
+        nodes.start(others.getLast());
+        nodes.start(replaced);
+        nodes.pass(5);
+        nodes.start(others.getFirst());
         assertWaitsFor(holders.getLast(), nodes);
     }
 }
