@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,42 +17,69 @@ import org.jspecify.annotations.Nullable;
 final class FieldWriters {
     private final ObjectMapper mapper;
     private final JavaType type;
-    /** The declared types of the fields that have ids; looked up when first needed, as most maps are never updated. */
-    private volatile @Nullable Map<String, JavaType> withIds;
+    /** Looked up when first needed, as most maps are never updated. */
+    private volatile @Nullable Map<String, JavaType> declared;
 
     FieldWriters(ObjectMapper mapper, JavaType type) {
         this.mapper = mapper;
         this.type = type;
     }
 
-    /** Without an id any value will do that reads as the declared type, as an {@code int} for a {@code long}. */
-    ObjectWriter of(String field, @Nullable Object value) throws JsonMappingException {
-        return declared(field)
-                .filter(declared -> declared.getRawClass().isInstance(value))
-                .map(mapper::writerFor)
-                .orElseGet(mapper::writer);
+    /** Any value will do that reads as the declared type, as an {@code int} for a {@code long} or a map for a record. */
+    ObjectWriter of(String name, @Nullable Object value) throws JsonMappingException {
+        JavaType field =
+                type.isMapLikeType() ? type.getContentType() : declared().get(name);
+        if (field == null) { // as that of a subtype; collections are declared by their interfaces
+            return byValue(value instanceof Collection || value instanceof Map);
+        }
+        // Unless it fetches eagerly, Jackson writes only the properties of the declared type.
+        return hasIdWithin(field) && isInstance(field, value)
+                ? mapper.writer()
+                        .with(SerializationFeature.EAGER_SERIALIZER_FETCH)
+                        .forType(field)
+                : byValue(hasId(field));
     }
 
-    private Optional<JavaType> declared(String field) throws JsonMappingException {
-        if (type.isMapLikeType()) {
-            return hasId(type.getContentType()) ? Optional.of(type.getContentType()) : Optional.empty();
-        }
-        Map<String, JavaType> known = withIds;
-        if (known == null) {
-            known = new HashMap<>();
-            for (BeanPropertyDefinition property :
-                    mapper.getSerializationConfig().introspect(type).findProperties()) {
-                if (hasId(property.getPrimaryType())) {
-                    known.put(property.getName(), property.getPrimaryType());
-                }
-            }
-            withIds = known;
-        }
-        return Optional.ofNullable(known.get(field));
+    private ObjectWriter byValue(boolean withId) {
+        return withId ? mapper.writerFor(Object.class) : mapper.writer();
     }
 
-    private boolean hasId(JavaType declared) throws JsonMappingException {
-        return mapper.getSerializerFactory().createTypeSerializer(mapper.getSerializationConfig(), declared) != null
-                || (declared.getContentType() != null && hasId(declared.getContentType()));
+    private Map<String, JavaType> declared() {
+        Map<String, JavaType> known = declared;
+        if (known != null) {
+            return known;
+        }
+        Map<String, JavaType> found = new HashMap<>();
+        mapper.getSerializationConfig()
+                .introspect(type)
+                .findProperties()
+                .forEach(property -> found.put(property.getName(), property.getPrimaryType()));
+        declared = found;
+        return found;
+    }
+
+    private boolean hasId(JavaType field) throws JsonMappingException {
+        return mapper.getSerializerFactory().createTypeSerializer(mapper.getSerializationConfig(), field) != null;
+    }
+
+    private boolean hasIdWithin(JavaType field) throws JsonMappingException {
+        return hasId(field) || (field.getContentType() != null && hasIdWithin(field.getContentType()));
+    }
+
+    private static boolean isInstance(JavaType field, @Nullable Object value) {
+        if (value == null || !field.getRawClass().isInstance(value)) {
+            return value == null;
+        }
+        return switch (value) {
+            case Collection<?> all when field.isCollectionLikeType() -> areInstances(field.getContentType(), all);
+            case Map<?, ?> map
+            when field.isMapLikeType() ->
+                areInstances(field.getKeyType(), map.keySet()) && areInstances(field.getContentType(), map.values());
+            default -> true;
+        };
+    }
+
+    private static boolean areInstances(JavaType field, Collection<?> values) {
+        return values.stream().allMatch(value -> isInstance(field, value));
     }
 }

@@ -113,6 +113,35 @@ class EntryCodecTest {
         }
     }
 
+    private static <T> T updated(ObjectMapper mapper, Class<T> type, Map<String, ?> fields) {
+        EntryCodec<T> codec = new EntryCodec<>(mapper, type);
+        return codec.read(codec.update(fields, LIMITS).apply(LATER)).orElseThrow();
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Note.class, name = "note"))
+    sealed interface Item {}
+
+    record Note(List<Long> marks) implements Item {}
+
+    @Test
+    void shouldUpdateAFieldByWhatOnlyReadsAsItsTypeOrThatOnlyASubtypeHas() {
+        Map<String, ?> cat = Map.of("@type", "EntryCodecTest$Cat", "lives", 7);
+        assertEquals(
+                List.of(new Cat(7)),
+                updated(new ObjectMapper(), Kennel.class, Map.of("pets", List.of(cat)))
+                        .pets());
+
+        ObjectMapper typing = new ObjectMapper().activateDefaultTyping(LaissezFaireSubTypeValidator.instance);
+        List<Integer> marks = new ArrayList<>(List.of(1));
+        Map<String, ?> note = Map.of("@type", "note", "marks", marks);
+        assertEquals(new Note(List.of(1L)), updated(typing, Note.class, note));
+        assertEquals(new Note(List.of(1L)), updated(typing, Item.class, note));
+
+        ObjectMapper lazy = new ObjectMapper().disable(SerializationFeature.EAGER_SERIALIZER_FETCH);
+        assertEquals(new Owner(new Cat(7)), updated(lazy, Owner.class, Map.of("pet", new Cat(7))));
+    }
+
     /** Services set that for their own objects. */
     @Test
     void shouldTakeEachFieldThatIsNamedThoughTheMapperLeavesOutWhatIsEmpty() {
