@@ -110,7 +110,8 @@ export class Checkpoints {
     if (settled.length === 0 && dirty.length === 0) return;
     try {
       const slices = await this.#pack(dirty, atOnce);
-      await store.commit({ slices, settled, clockMs: this.#settings.clock.highWaterMs });
+      const { highWaterMs, isRewound } = this.#settings.clock;
+      await store.commit({ slices, settled, clockMs: highWaterMs, isRewound });
       this.#settings.onError(undefined);
     } catch (error) {
       this.#settings.onError(new TopGunError('STORAGE_FAILED', String(error)));

@@ -108,7 +108,8 @@ export class TopGunClient implements Client {
       this.#clock.writer,
       (highWaterMs) => {
         // What the page has written already must not lose against what it finds here.
-        if (startMs <= highWaterMs) this.#sender.postdate(highWaterMs + 1 - startMs);
+        const lateMs = highWaterMs + 1 - startMs - this.#clock.postdatedMs;
+        if (lateMs > 0) this.#sender.postdate(lateMs);
         this.#clock.resume(highWaterMs);
       },
       (isLost) => (isLost ? this.#sender.keep() : this.#onForgotten()),

@@ -8,6 +8,7 @@ export class HybridClock {
   /** The server's clock less `performance.now()`, which nobody can set. */
   #monotonicOffsetMs = -Infinity;
   #postdatedMs = 0;
+  #isRewound = false;
   #ms = 0;
   #counter = 0;
   #seenMs = 0;
@@ -26,6 +27,11 @@ export class HybridClock {
   /** By how much all stamps have been moved that were given out until now. */
   get postdatedMs(): number {
     return this.#postdatedMs;
+  }
+
+  /** Whether it has gone back, ever. */
+  get isRewound(): boolean {
+    return this.#isRewound;
   }
 
   /** The greatest ms that was given out or seen. */
@@ -92,6 +98,7 @@ export class HybridClock {
    * any replica to take. The caller observes the stamps that are still on their way.
    */
   rewind(): void {
+    this.#isRewound = true;
     this.#ms = this.#seenMs;
     this.#counter = this.#seenCounter;
   }

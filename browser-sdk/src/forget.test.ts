@@ -1,4 +1,4 @@
-import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
+import { forceCloseDatabase, IDBDatabase, IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { connect, live, openOfflineTab, openTab, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
@@ -37,6 +37,18 @@ describe('a client that is to forget', () => {
     const next = openOfflineTab().getMap('numbers');
     await next.loaded;
     expect(next.size).toBe(0);
+  });
+
+  it('closes that of a tab whose database the browser has closed, as for Clear-Site-Data', async () => {
+    const used = vi.spyOn(IDBDatabase.prototype, 'transaction');
+    const other = openOfflineTab();
+    await other.getMap('numbers').loaded;
+    const database = used.mock.contexts[0] as IDBDatabase;
+    const closed = new Promise((resolve) => database.addEventListener('close', resolve));
+    forceCloseDatabase(database as never);
+    await closed;
+    await openOfflineTab().forget();
+    await until('it is told', () => other.connection.error?.code === 'FORGOTTEN');
   });
 
   it('closes those of other tabs, which keep nothing any more', async () => {

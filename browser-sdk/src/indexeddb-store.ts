@@ -27,6 +27,8 @@ export class IndexedDbStore implements Store {
   #database: Promise<IDBDatabase> | undefined;
   readonly #onDeleted: ((isLost?: boolean) => void)[] = [];
   #isForgotten = false;
+  /** Tells of a `forget` to a tab whose connection the browser has closed, which `versionchange` does not reach. */
+  #channel: BroadcastChannel | undefined;
   /** What is being stored and not left in another way. */
   readonly #storing: Set<readonly StoredOp[]> = new Set();
   #saving: IDBTransaction | undefined;
@@ -140,7 +142,8 @@ export class IndexedDbStore implements Store {
     const meta = transaction.objectStore(META);
     const clock: IDBRequest<number | undefined> = meta.get(CLOCK);
     clock.onsuccess = () => {
-      if ((clock.result ?? 0) < checkpoint.clockMs) meta.put(checkpoint.clockMs, CLOCK);
+      if (checkpoint.isRewound || (clock.result ?? 0) < checkpoint.clockMs)
+        meta.put(checkpoint.clockMs, CLOCK);
     };
     try {
       // Answered once the transaction has begun: from then on it waits for nobody, and may take long.
@@ -161,6 +164,8 @@ export class IndexedDbStore implements Store {
 
   async close(): Promise<void> {
     if (--this.#users > 0) return;
+    this.#channel?.close();
+    this.#channel = undefined;
     const database = this.#database;
     this.#database = undefined;
     (await database?.catch(() => undefined))?.close();
@@ -169,11 +174,24 @@ export class IndexedDbStore implements Store {
   /** The browser tells the other tabs before it deletes, and waits until they have let go. */
   async forget(): Promise<void> {
     try {
+      const channel = this.#newChannel();
+      channel?.postMessage(0);
+      channel?.close();
       await answered(indexedDB.deleteDatabase(this.#name));
     } finally {
       // Behind that, as a tab that was closed meanwhile may have left something.
       for (const key of this.#leftKeys()) localStorage.removeItem(key);
     }
+  }
+
+  #newChannel(): BroadcastChannel | undefined {
+    return globalThis.BroadcastChannel && new BroadcastChannel(`${this.#name} forget`);
+  }
+
+  /** Opened again it would keep anew what somebody wants to be gone. */
+  #onForgotten(): void {
+    this.#isForgotten = true;
+    for (const tell of this.#onDeleted) tell();
   }
 
   /** The connection, made anew if the browser has closed it, as when the site's data was deleted. */
@@ -190,15 +208,14 @@ export class IndexedDbStore implements Store {
       const database = await opening;
       database.onclose = () => {
         forget();
+        this.#channel ??= this.#newChannel();
+        if (this.#channel) this.#channel.onmessage = () => this.#onForgotten();
         for (const tell of this.#onDeleted) tell(true);
       };
       database.onversionchange = ({ newVersion }) => {
         forget();
         database.close();
-        if (newVersion !== null) return;
-        // Opened again it would keep anew what somebody wants to be gone.
-        this.#isForgotten = true;
-        for (const tell of this.#onDeleted) tell();
+        if (newVersion === null) this.#onForgotten();
       };
       return database;
     } catch (error) {

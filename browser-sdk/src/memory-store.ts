@@ -44,7 +44,8 @@ export class MemoryStore implements Store {
       if (mayReplace(slice, slices.get(slice.partition))) slices.set(slice.partition, slice);
     }
     for (const op of checkpoint.settled) this.#ops.delete(keyOf(op));
-    this.#clockMs = Math.max(this.#clockMs, checkpoint.clockMs);
+    if (checkpoint.isRewound || this.#clockMs < checkpoint.clockMs)
+      this.#clockMs = checkpoint.clockMs;
   }
 
   async close(): Promise<void> {}

@@ -58,6 +58,8 @@ export interface Checkpoint {
   readonly settled: readonly OpName[];
   /** The clock's greatest ms, so that a clock set back never repeats itself. */
   readonly clockMs: number;
+  /** Whether it takes the place of a greater one, which a server has shown to be from the future. */
+  readonly isRewound?: boolean;
 }
 
 /** Where a client keeps its outbox and its local replica. Several clients may share one. */

@@ -152,4 +152,26 @@ describe('a page whose clock is behind that of the page before', () => {
     await until('all is written', () => client.outbox.size === 5);
     expect([map.get('last'), map.get('gone'), set.get('a')]).toEqual([2, undefined, ['kept']]);
   });
+
+  it('is made up for once, though the server greets before the store is open', async () => {
+    const storage = new MemoryStore();
+    await storage.commit({ slices: [], settled: [], clockMs: Date.now() - 1_000 });
+    const open = storage.open.bind(storage);
+    storage.open = async () => {
+      await until('the server has told its time', () => (client.connection.clockOffsetMs ?? 0) > 0);
+      return await open();
+    };
+    const client = connect({ storage, now: () => Date.now() - 45_000 });
+    const result = await client.getMap<number>('visits').set('last', 1).server;
+    expect(result.ok && Math.abs(result.stamp.ms - Date.now())).toBeLessThan(20_000);
+  });
+});
+
+it('does not begin each page in the future for a clock that was ahead once', async () => {
+  const storage = new MemoryStore();
+  await storage.commit({ slices: [], settled: [], clockMs: Date.now() + HOUR });
+  const client = connect({ storage });
+  await client.getMap<number>('visits').set('last', 1).server;
+  await client.close();
+  expect(await storage.open()).toBeLessThan(Date.now() + 60_000);
 });

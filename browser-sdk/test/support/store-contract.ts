@@ -134,6 +134,16 @@ export const STORE_CONTRACT: readonly ContractCase[] = [
     },
   },
   {
+    name: 'lets a clock go back that was set right',
+    async run(open) {
+      const store = await opened(open);
+      await store.commit({ ...NOTHING, clockMs: 9 });
+      await store.commit({ ...NOTHING, clockMs: 5, isRewound: true });
+      await store.close();
+      equal(await (await open()).open(), 5);
+    },
+  },
+  {
     name: 'still has everything when it is opened again',
     async run(open) {
       const store = await opened(open);
