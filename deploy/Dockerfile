@@ -26,6 +26,8 @@ RUN export JDK_JAVA_OPTIONS=-Xmx1g && java -XX:+UseG1GC -XX:+UseCompactObjectHea
     && timeout 600 /opt/topgun/bin/topgun archive-classes || true
 COPY --from=page /src/browser-sdk/page/dist /opt/topgun/page
 COPY deploy/topgun.conf /etc/topgun/topgun.conf
+# COPY keeps the modes of the checkout, which may be for its owner only.
+RUN chmod -R a+rX /etc/topgun /opt/topgun/page
 ENV TOPGUN_HTTP_HOST=0.0.0.0
 # By its number: where Kubernetes asks for runAsNonRoot a name tells it nothing.
 USER 10001
