@@ -110,8 +110,10 @@ export class Checkpoints {
     if (settled.length === 0 && dirty.length === 0) return;
     try {
       const slices = await this.#pack(dirty, atOnce);
-      const { highWaterMs, isRewound } = this.#settings.clock;
-      await store.commit({ slices, settled, clockMs: highWaterMs, isRewound });
+      const { clock } = this.#settings;
+      // It goes back to what this page has seen, which may be older than what others have stored.
+      const clockMs = Math.max(clock.highWaterMs, clock.isRewound ? clock.nowMs() : 0);
+      await store.commit({ slices, settled, clockMs, isRewound: clock.isRewound });
       this.#settings.onError(undefined);
     } catch (error) {
       this.#settings.onError(new TopGunError('STORAGE_FAILED', String(error)));

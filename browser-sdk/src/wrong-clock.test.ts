@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
+import { blockOf } from './block-codec.ts';
 import { lifeOf } from './cell.ts';
+import { FOREVER } from './life.ts';
 import { MemoryStore } from './memory-store.ts';
+import { partitionOf } from './partition.ts';
+import { valueCell } from './value-cell.ts';
 
 const HOUR = 3_600_000;
 
@@ -174,4 +178,18 @@ it('does not begin each page in the future for a clock that was ahead once', asy
   await client.getMap<number>('visits').set('last', 1).server;
   await client.close();
   expect(await storage.open()).toBeLessThan(Date.now() + 60_000);
+});
+
+it('then keeps the time as it is, though the page has seen old entries only', async () => {
+  const storage = new MemoryStore();
+  await storage.commit({ slices: [], settled: [], clockMs: Date.now() + HOUR });
+  const client = connect({ storage });
+  const map = client.getMap('old');
+  await map.synced;
+  const cell = valueCell({ ms: 3, counter: 0, writer: 'w' }, 1, FOREVER);
+  const block = blockOf([{ map: 'old', key: 'k', cell }]);
+  peer.send({ type: 'DELTA', partition: partitionOf('k'), ref: 0, seq: 7, block });
+  await until('it is there', () => map.size === 1);
+  await client.close();
+  expect(Math.abs((await storage.open()) - Date.now())).toBeLessThan(60_000);
 });
