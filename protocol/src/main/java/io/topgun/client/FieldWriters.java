@@ -1,10 +1,13 @@
 package io.topgun.client;
 
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,8 +32,8 @@ final class FieldWriters {
     ObjectWriter of(String name, @Nullable Object value) throws JsonMappingException {
         JavaType field =
                 type.isMapLikeType() ? type.getContentType() : declared().get(name);
-        if (field == null) { // as that of a subtype; collections are declared by their interfaces
-            return byValue(value instanceof Collection || value instanceof Map);
+        if (field == null) { // as one that a setter takes by any name
+            return byValue(!type.isJavaLangObject());
         }
         // Unless it fetches eagerly, Jackson writes only the properties of the declared type.
         return hasIdWithin(field) && isInstance(field, value)
@@ -50,12 +53,19 @@ final class FieldWriters {
             return known;
         }
         Map<String, JavaType> found = new HashMap<>();
-        mapper.getSerializationConfig()
-                .introspect(type)
-                .findProperties()
-                .forEach(property -> found.put(property.getName(), property.getPrimaryType()));
+        SerializationConfig config = mapper.getSerializationConfig();
+        BeanDescription own = config.introspect(type);
+        addProperties(own, found);
+        for (NamedType subtype :
+                mapper.getSubtypeResolver().collectAndResolveSubtypesByClass(config, own.getClassInfo())) {
+            addProperties(config.introspect(mapper.constructType(subtype.getType())), found);
+        }
         declared = found;
         return found;
+    }
+
+    private static void addProperties(BeanDescription bean, Map<String, JavaType> types) {
+        bean.findProperties().forEach(property -> types.putIfAbsent(property.getName(), property.getPrimaryType()));
     }
 
     private boolean hasId(JavaType field) throws JsonMappingException {

@@ -122,7 +122,7 @@ class EntryCodecTest {
     @JsonSubTypes(@JsonSubTypes.Type(value = Note.class, name = "note"))
     sealed interface Item {}
 
-    record Note(List<Long> marks) implements Item {}
+    record Note(List<Long> marks, long size, Object any) implements Item {}
 
     @Test
     void shouldUpdateAFieldByWhatOnlyReadsAsItsTypeOrThatOnlyASubtypeHas() {
@@ -134,9 +134,9 @@ class EntryCodecTest {
 
         ObjectMapper typing = new ObjectMapper().activateDefaultTyping(LaissezFaireSubTypeValidator.instance);
         List<Integer> marks = new ArrayList<>(List.of(1));
-        Map<String, ?> note = Map.of("@type", "note", "marks", marks);
-        assertEquals(new Note(List.of(1L)), updated(typing, Note.class, note));
-        assertEquals(new Note(List.of(1L)), updated(typing, Item.class, note));
+        Map<String, ?> note = Map.of("@type", "note", "marks", marks, "size", 2L, "any", 3L);
+        assertEquals(new Note(List.of(1L), 2, 3L), updated(typing, Note.class, note));
+        assertEquals(new Note(List.of(1L), 2, 3L), updated(typing, Item.class, note));
 
         ObjectMapper lazy = new ObjectMapper().disable(SerializationFeature.EAGER_SERIALIZER_FETCH);
         assertEquals(new Owner(new Cat(7)), updated(lazy, Owner.class, Map.of("pet", new Cat(7))));
