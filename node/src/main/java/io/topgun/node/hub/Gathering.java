@@ -33,8 +33,8 @@ final class Gathering {
     void add(SharedDelta delta) {
         Change change = delta.change();
         int index = frames.size();
-        if (!(change
-                instanceof Change.Omitted)) { // has no message, so a frame that is sent as it is would pass over it
+        // What is omitted has no message, so a frame that is sent as it is would pass over it.
+        if (!(change instanceof Change.Omitted)) {
             int last = lastOfMaps.getOrDefault(change.maps(), -1);
             if (last >= lastOfPartition[change.partition()]) {
                 index = last;
