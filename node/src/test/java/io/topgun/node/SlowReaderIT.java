@@ -59,6 +59,24 @@ class SlowReaderIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    @Timeout(150)
+    void shouldMergeTheChangesOfAKeyWhenTheyWaitForASocket() throws Exception {
+        try (NodeProcess node = NodeProcess.start(
+                        dir, "topgun.session { idle-timeout = 10 minutes, outbox-bytes-max = 64 MiB }");
+                RawPeer writer = RawPeer.greeted(node.port(), "writer");
+                RawPeer slow = RawPeer.narrow(node.port(), "slow")) {
+            Reader reader = new Reader(slow);
+            slow.send(new Message.Subscribe(1, List.of("m"), Map.of()));
+            reader.readUntilSynced();
+            write(writer, new HybridClock(System::currentTimeMillis, "writer"), CHANGES);
+            reader.readUntilEqual();
+            assertEquals(0, node.metric("topgun_outbox_overflows_total"));
+            assertTrue(reader.received < CHANGES * 3 / 4, reader.received + " cells came");
+        }
+    }
+
     private static void write(RawPeer writer, HybridClock clock, int changes) throws IOException {
         for (int change = 0; change < changes; change += BATCH) {
             List<Op> ops = new ArrayList<>();
@@ -75,6 +93,7 @@ class SlowReaderIT {
     /** A replica of one map that merges whatever comes and compares digests. */
     private static final class Reader {
         final Map<String, Cell> cells = new HashMap<>();
+        int received;
         private final RawPeer peer;
         private final CellCodec codec = new CellCodec();
 
@@ -100,6 +119,7 @@ class SlowReaderIT {
         }
 
         private void merge(List<Entry> entries) {
+            received += entries.size();
             entries.forEach(entry -> cells.merge(entry.key(), entry.cell(), Cell::merge));
         }
 

@@ -59,7 +59,7 @@ final class News {
             return false;
         }
         frames++;
-        bytes += frame.bytes().length;
+        bytes += frame.keptBytes();
         waiting.add(frame);
         return waiting.size() == 1;
     }
@@ -113,6 +113,6 @@ final class News {
     private static SharedFrame omitted(SharedDelta first) {
         Change omitted =
                 new Change.Omitted(first.change().partition(), first.change().seq(), Set.of());
-        return SharedFrame.of(List.of(SharedDelta.of(omitted, first.source())));
+        return new SharedFrame(List.of(SharedDelta.of(omitted, first.source())), Set.of(), 1);
     }
 }

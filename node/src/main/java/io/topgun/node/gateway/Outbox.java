@@ -1,15 +1,14 @@
 package io.topgun.node.gateway;
 
-import io.topgun.crdt.Cell;
-import io.topgun.crdt.Kinds;
+import io.topgun.node.hub.DeltaWriter;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
 import io.topgun.protocol.CborWriter;
-import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,8 +25,11 @@ import java.util.function.IntSupplier;
 /**
  * What a connection still has to be sent; drained only when its socket asks.
  *
- * <p>Messages keep their order. Live changes wait by partition, and those of one partition that meet here become one message. Past
- * {@code deltaBytesMax} the changes are let go and only the position in front of them is kept: the session reads them again when
+ * <p>Messages keep their order. Live changes are sent as the bytes that others are sent too, however many have waited for the event loop: if
+ * each session merged them, a loop that is behind would have the more to do. They are merged, by partition, where bytes cost more than
+ * that: if they wait for the link, or their cells are large.
+ *
+ * <p>Past {@code deltaBytesMax} the changes are let go and only the position in front of them is kept: the session reads them again when
  * the socket has drained. So a reader that stops costs a bounded amount and nobody waits for it.
  */
 final class Outbox {
@@ -36,24 +38,29 @@ final class Outbox {
 
     static final int GATHERED_SNAPSHOTS_MAX = 12;
     private static final int GATHERED_ENTRIES_MAX = 256;
-    private static final int MERGED_IN_A_ROW_MAX = 256;
+    /** Of a cell that takes as long to send as to find out whether a later one replaces it. */
+    static final int LARGE_CELL_BYTES = 400;
 
     private final IntSupplier frameBytes;
     private final int deltaBytesMax;
     private final Runnable onOverflow;
     private ArrayDeque<Waiting> messages = new ArrayDeque<>();
+    /** Changes wait either here, or split up in {@link #deltas}. */
+    private final ArrayDeque<SharedFrame> whole = new ArrayDeque<>(1);
+
     private final LinkedHashMap<Integer, List<SharedDelta>> deltas = new LinkedHashMap<>();
     /** The longest behind comes first: while changes outrun the link, those that were just read are so again before all were. */
     private final Map<Integer, Cursor> behind = new LinkedHashMap<>();
 
     private final Set<Integer> readAgain = new HashSet<>();
-    private Optional<SharedFrame> whole = Optional.empty();
     private long deltaBytes;
+    private long deltaCells;
     private int refusals;
     private int snapshots;
     private int snapshotEntries;
     private int sharedSnapshots;
     private long sharedBytes;
+    private boolean isToMerge;
     private boolean closing;
 
     /** A message that waits; its cells are encoded already where others are sent them too. */
@@ -109,35 +116,53 @@ final class Outbox {
                 && behind.isEmpty();
     }
 
-    /** Adds changes that the session gets all of; alone in a frame they are sent as they are. */
+    /** Adds changes that the session gets all of. */
     void add(SharedFrame frame) {
-        if (messages.isEmpty()
-                && whole.isEmpty()
-                && deltas.isEmpty()
+        if (deltas.isEmpty()
                 && !isBehind()
-                && frame.bytes().length <= deltaBytesMax
-                && !(frame.deltas().getFirst().change() instanceof Change.Omitted)
+                && deltaBytes + frame.keptBytes() <= deltaBytesMax
+                && !frame.omits()
                 && !closing) {
-            whole = Optional.of(frame);
+            whole.add(frame);
+            deltaBytes += frame.keptBytes();
+            deltaCells += frame.cells();
         } else {
             frame.deltas().forEach(this::add);
         }
     }
 
-    private void split() {
-        Optional<SharedFrame> frame = whole;
-        whole = Optional.empty();
-        frame.ifPresent(some -> some.deltas().forEach(this::add));
-    }
-
     void add(SharedDelta delta) {
         split();
+        keep(delta);
+    }
+
+    /** Has the changes that wait merged, with those that come until all are sent. */
+    void merge() {
+        split();
+        isToMerge = !deltas.isEmpty();
+    }
+
+    private void split() {
+        while (!whole.isEmpty()) {
+            takeWhole().deltas().forEach(this::keep);
+        }
+    }
+
+    private SharedFrame takeWhole() {
+        SharedFrame frame = whole.remove();
+        deltaBytes -= frame.keptBytes();
+        deltaCells -= frame.cells();
+        return frame;
+    }
+
+    private void keep(SharedDelta delta) {
         int partition = delta.change().partition();
         if (closing || behind.containsKey(partition)) {
             return;
         }
         deltas.computeIfAbsent(partition, none -> new ArrayList<>(1)).add(delta);
         deltaBytes += delta.message().length;
+        deltaCells += delta.change().entries().size();
         if (deltaBytes > deltaBytesMax) {
             letGo();
             onOverflow.run();
@@ -159,8 +184,13 @@ final class Outbox {
 
     private List<SharedDelta> takeDeltas(int partition) {
         List<SharedDelta> waiting = Objects.requireNonNullElse(deltas.remove(partition), List.of());
-        waiting.forEach(delta -> deltaBytes -= delta.message().length);
+        waiting.forEach(this::countOut);
         return waiting;
+    }
+
+    private void countOut(SharedDelta delta) {
+        deltaBytes -= delta.message().length;
+        deltaCells -= delta.change().entries().size();
     }
 
     /**
@@ -184,9 +214,10 @@ final class Outbox {
 
     /** Lets waiting and future changes go: the connection is closing. */
     void dropDeltas() {
-        whole = Optional.empty();
+        whole.clear();
         deltas.clear();
         deltaBytes = 0;
+        deltaCells = 0;
         closing = true;
     }
 
@@ -227,8 +258,9 @@ final class Outbox {
         return !behind.isEmpty() || !readAgain.isEmpty();
     }
 
-    /** The next frame as {@link #poll} gives it, but that live changes go on waiting. */
+    /** The next frame as {@link #poll} gives it, but that live changes go on waiting for the link. */
     Optional<byte[]> pollMessages() {
+        merge();
         return messages.isEmpty()
                 ? Optional.empty()
                 : Optional.of(frameOfMessages().toByteArray());
@@ -239,13 +271,35 @@ final class Outbox {
         if (isEmpty()) {
             return Optional.empty();
         }
-        if (messages.isEmpty()
-                && whole.isPresent()
-                && maps.containsAll(whole.get().maps())) {
-            byte[] shared = whole.get().bytes();
-            whole = Optional.empty();
-            return Optional.of(shared);
+        if (whole.size() != 1 && deltaBytes > deltaCells * LARGE_CELL_BYTES) {
+            merge();
         }
+        return Optional.of(isWholeNext(maps) ? frameWithWhole(maps) : frameWithSplit(maps));
+    }
+
+    /** A subscription may have ended since a frame came. */
+    private boolean isWholeNext(Set<String> maps) {
+        return !whole.isEmpty() && maps.containsAll(whole.element().maps());
+    }
+
+    private byte[] frameWithWhole(Set<String> maps) {
+        byte[] first =
+                messages.isEmpty() ? takeWhole().bytes() : frameOfMessages().toByteArray();
+        List<byte[]> rest = new ArrayList<>();
+        int bytes = first.length;
+        while (bytes < frameBytes.getAsInt() && isWholeNext(maps)) {
+            rest.add(takeWhole().bytes());
+            bytes += rest.getLast().length;
+        }
+        if (rest.isEmpty()) {
+            return first;
+        }
+        ByteBuffer frame = ByteBuffer.allocate(bytes).put(first);
+        rest.forEach(frame::put);
+        return frame.array();
+    }
+
+    private byte[] frameWithSplit(Set<String> maps) {
         split();
         CborWriter frame = frameOfMessages();
         Iterator<Map.Entry<Integer, List<SharedDelta>>> waiting =
@@ -257,7 +311,17 @@ final class Outbox {
                 waiting.remove();
             }
         }
-        return Optional.of(frame.toByteArray());
+        isToMerge &= !deltas.isEmpty();
+        return frame.toByteArray();
+    }
+
+    private void write(List<SharedDelta> changes, Set<String> maps, CborWriter frame) {
+        changes.forEach(this::countOut);
+        if (isToMerge) {
+            DeltaWriter.writeMerged(changes, maps, frame);
+        } else {
+            DeltaWriter.writeEach(changes, maps, frame);
+        }
     }
 
     private CborWriter frameOfMessages() {
@@ -292,73 +356,6 @@ final class Outbox {
             MessageCodec.encode(snapshot, next.block().get(), frame);
         } else {
             MessageCodec.encode(next.message(), frame);
-        }
-    }
-
-    /** Changes in a row become one DELTA; a FRONTIER keeps its place between them. */
-    private void write(List<SharedDelta> changes, Set<String> maps, CborWriter frame) {
-        List<SharedDelta> run = new ArrayList<>(changes.size());
-        for (SharedDelta delta : changes) {
-            deltaBytes -= delta.message().length;
-            if (delta.change() instanceof Change.Pruned) {
-                writeRun(run, maps, frame);
-                run.clear();
-                frame.raw(delta.message(), 0, delta.message().length);
-            } else {
-                run.add(delta);
-            }
-        }
-        writeRun(run, maps, frame);
-    }
-
-    private static void writeRun(List<SharedDelta> run, Set<String> maps, CborWriter frame) {
-        if (run.isEmpty()) {
-            return;
-        }
-        SharedDelta last = run.getLast();
-        if (run.size() == 1) {
-            byte[] message = last.message(maps);
-            frame.raw(message, 0, message.length);
-            return;
-        }
-        Map<Address, Cell> merged = merged(run, maps);
-        List<Entry> entries = new ArrayList<>(merged.size());
-        merged.forEach((address, cell) -> entries.add(new Entry(address.map(), address.key(), cell)));
-        MessageCodec.encode(
-                new Message.Delta(
-                        last.change().partition(),
-                        last.source().ref(),
-                        last.change().seq(),
-                        entries),
-                frame);
-    }
-
-    /** Many by halves: a merge copies a set or a counter, which one by one would keep the event loop for the square of their number. */
-    private static Map<Address, Cell> merged(List<SharedDelta> run, Set<String> maps) {
-        if (run.size() > MERGED_IN_A_ROW_MAX) {
-            int half = run.size() / 2;
-            Map<Address, Cell> first = merged(run.subList(0, half), maps);
-            merged(run.subList(half, run.size()), maps)
-                    .forEach((address, cell) -> first.merge(address, cell, Kinds::merge));
-            return first;
-        }
-        Map<Address, Cell> merged = new LinkedHashMap<>();
-        for (SharedDelta delta : run) {
-            for (Entry entry : delta.candidates(maps)) {
-                if (maps.contains(entry.map())) {
-                    merged.merge(new Address(entry.map(), entry.key()), entry.cell(), Kinds::merge);
-                }
-            }
-        }
-        return merged;
-    }
-
-    /** Comparable, so that keys chosen to share a hash cost no more than a tree's search. */
-    private record Address(String map, String key) implements Comparable<Address> {
-        @Override
-        public int compareTo(Address that) {
-            int order = key.compareTo(that.key);
-            return order != 0 ? order : map.compareTo(that.map);
         }
     }
 }

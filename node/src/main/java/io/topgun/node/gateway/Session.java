@@ -322,30 +322,21 @@ final class Session {
 
     void onChanges(SharedFrame frame) {
         Set<String> maps = subscriptions.told();
-        boolean isWhole = maps.containsAll(frame.maps());
-        if (isWhole && areOfTheirSources(frame.deltas())) {
+        if (maps.containsAll(frame.maps()) && frame.isOf(sources)) {
             outbox.add(frame);
-        } else if (isWhole || !Collections.disjoint(frame.maps(), maps)) {
-            for (SharedDelta delta : frame.deltas()) {
-                if (isOfItsSource(delta)) {
-                    outbox.add(delta);
-                }
+            return;
+        }
+        for (SharedDelta delta : frame.deltas()) {
+            Set<String> changed = delta.change().maps();
+            if (delta.isOf(sources) && (changed.isEmpty() || !Collections.disjoint(changed, maps))) {
+                outbox.add(delta);
             }
         }
     }
 
-    private boolean areOfTheirSources(List<SharedDelta> deltas) {
-        for (SharedDelta delta : deltas) {
-            if (!isOfItsSource(delta)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean isOfItsSource(SharedDelta delta) {
-        Optional<Source> source = sources.of(delta.change().partition());
-        return source.isPresent() && source.get().is(delta.source());
+    /** The socket takes no more for now. */
+    void onSocketFull() {
+        outbox.merge();
     }
 
     void fail(ErrorCode code, String text) {

@@ -156,6 +156,9 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         try {
             if (!gone) {
                 news.tell(session());
+                if (!context().channel().isWritable()) {
+                    session().onSocketFull();
+                }
                 pump();
             }
         } catch (RuntimeException e) {

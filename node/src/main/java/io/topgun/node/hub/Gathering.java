@@ -1,29 +1,28 @@
 package io.topgun.node.hub;
 
-import io.topgun.crdt.Partitions;
-import io.topgun.node.partition.Change;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
-/**
- * Changes that wait to be told together: those of the same maps in one frame, as who wants one of them wants all.
- *
- * <p>A DELTA says that all of its partition up to its number is told, so the changes of a partition keep their order, whatever maps they
- * are of. Those of different partitions have none.
- */
+/** Changes that wait to be told together: to each subscriber in one frame, in the order in which they came. */
 final class Gathering {
     private static final int BYTES_MAX = 32 << 10;
 
-    private final List<List<SharedDelta>> frames = new ArrayList<>();
-    /** Where in {@link #frames} the last one of these maps is. */
-    private Map<Set<String>, Integer> lastOfMaps = new HashMap<>();
-    /** Where the last one with a change of each partition is, or 0. */
-    private final int[] lastOfPartition = new int[Partitions.COUNT];
+    private final List<SharedDelta> deltas = new ArrayList<>();
+    /** Which of them have cells of each map. */
+    private Map<String, BitSet> ofMap = new HashMap<>();
+    /** Which of them are for everybody. */
+    private final BitSet frontiers = new BitSet();
 
     private int bytes;
+
+    boolean isEmpty() {
+        return deltas.isEmpty();
+    }
 
     /** Whether enough waits that it should not wait for more. */
     boolean isFull() {
@@ -31,35 +30,38 @@ final class Gathering {
     }
 
     void add(SharedDelta delta) {
-        Change change = delta.change();
-        int index = frames.size();
-        // What is omitted has no message, so a frame that is sent as it is would pass over it.
-        if (!(change instanceof Change.Omitted)) {
-            int last = lastOfMaps.getOrDefault(change.maps(), -1);
-            if (last >= lastOfPartition[change.partition()]) {
-                index = last;
-            } else {
-                lastOfMaps.put(change.maps(), index);
-            }
+        Set<String> maps = delta.change().maps();
+        frontiers.set(deltas.size(), maps.isEmpty());
+        for (String map : maps) {
+            ofMap.computeIfAbsent(map, none -> new BitSet()).set(deltas.size());
         }
-        if (index == frames.size()) {
-            frames.add(new ArrayList<>());
-        }
-        frames.get(index).add(delta);
-        lastOfPartition[change.partition()] = index;
+        deltas.add(delta);
         bytes += delta.message().length;
     }
 
-    /** What waited, in the order to tell it. */
-    List<SharedFrame> take() {
-        List<SharedFrame> taken = new ArrayList<>(frames.size());
-        for (List<SharedDelta> frame : frames) {
-            taken.add(SharedFrame.of(frame));
-            frame.forEach(delta -> lastOfPartition[delta.change().partition()] = 0);
+    /** Tells what waited; returns the {@link Throttle#costNs} of that. */
+    long tell(Interests interests) {
+        long costNs = 0;
+        for (Interests.Audience audience : interests.audiences(ofMap.keySet(), !frontiers.isEmpty())) {
+            SharedFrame frame = frameFor(audience);
+            audience.subscribers().forEach(one -> one.onChanges(frame));
+            costNs += Throttle.costNs(
+                    audience.subscribers().size(), audience.maps().size());
         }
-        frames.clear();
-        lastOfMaps = new HashMap<>();
+        deltas.clear();
+        ofMap = new HashMap<>();
+        frontiers.clear();
         bytes = 0;
-        return taken;
+        return costNs;
+    }
+
+    private SharedFrame frameFor(Interests.Audience audience) {
+        BitSet wanted = (BitSet) frontiers.clone();
+        audience.maps().forEach(map -> wanted.or(Objects.requireNonNull(ofMap.get(map))));
+        List<SharedDelta> some = new ArrayList<>(wanted.cardinality());
+        for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1)) {
+            some.add(deltas.get(i));
+        }
+        return new SharedFrame(some, audience.maps(), audience.subscribers().size());
     }
 }

@@ -132,6 +132,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private final TimerScheduler<Command> timers;
     private final Interests interests = new Interests();
     private final Gathering gathering = new Gathering();
+    private final Throttle throttle = new Throttle();
     private final Refs refs;
     private final Map<Integer, Object> readHere = new HashMap<>();
     private final Gaps gaps;
@@ -195,7 +196,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
                 settle();
             }
             case Tick tick -> onTick();
-            case Flush flush -> flush();
+            case Flush flush -> flush(throttle.waitMs(ports.nowMs().getAsLong()));
             case Want want -> {
                 ports.selections().add(want.maps()); // before it is promised
                 downlinks.onWant(want, ports.nowMs().getAsLong());
@@ -240,7 +241,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private void flushOrHold() {
         long nowMs = ports.nowMs().getAsLong();
         if (ports.inHand().isEmpty() || (isHolding && nowMs - holdingSinceMs >= HOLD_MS_MAX)) {
-            flush();
+            flush(throttle.waitMs(nowMs));
         } else if (!isHolding) {
             isHolding = true;
             holdingSinceMs = nowMs;
@@ -248,14 +249,25 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         }
     }
 
-    private void flush() {
+    /** Forwards at once, and tells the subscribers here unless they are to wait. */
+    private void flush(long waitMs) {
         isHolding = false;
         downlinks.flush();
-        tellGathered();
+        if (waitMs == 0) {
+            tellGathered();
+        } else {
+            timers.startSingleTimer(new Flush(), Duration.ofMillis(waitMs));
+        }
+    }
+
+    private void flush() {
+        flush(0);
     }
 
     private void tellGathered() {
-        gathering.take().forEach(frame -> interests.of(frame).forEach(one -> one.onChanges(frame)));
+        if (!gathering.isEmpty()) {
+            throttle.told(gathering.tell(interests), ports.nowMs().getAsLong());
+        }
     }
 
     private void onInterest(Interest interest) {

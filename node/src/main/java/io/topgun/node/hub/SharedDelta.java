@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -60,8 +61,14 @@ public record SharedDelta(
         return indices;
     }
 
+    /** Whether it is of the source that its partition has there. */
+    public boolean isOf(SourceTable sources) {
+        Optional<Source> now = sources.of(change.partition());
+        return now.isPresent() && now.get().is(source);
+    }
+
     /** The message for who wants these maps: once for all who want the same, as where many read one selection. */
-    public byte[] message(Set<String> maps) {
+    byte[] message(Set<String> maps) {
         if (!(change instanceof Change.Merged merged) || maps.containsAll(merged.maps())) {
             return message;
         }
@@ -82,7 +89,7 @@ public record SharedDelta(
     }
 
     /** The entries among which those of some maps are, in their order: all, unless it has many maps, and more than these. */
-    public List<Entry> candidates(Set<String> maps) {
+    List<Entry> candidates(Set<String> maps) {
         if (maps.size() >= indices.size()) {
             return change.entries();
         }

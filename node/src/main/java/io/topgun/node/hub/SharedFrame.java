@@ -1,41 +1,115 @@
 package io.topgun.node.hub;
 
-import java.io.ByteArrayOutputStream;
+import io.topgun.node.partition.Change;
+import io.topgun.protocol.CborWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Changes that are told together, in their order, as one frame for all who get all of them.
+ * Changes that are told together to all who want the same maps of them; for use by many threads.
  *
- * @param deltas changes of the same maps, or frontiers
- * @param maps those that cells were merged in; none if the changes are frontiers
- * @param bytes the messages of all changes
+ * <p>What takes a look at each change is done by the first session that asks and kept for the others, whom a frame costs the copying of
+ * its bytes, however many changes it has.
  */
-@SuppressWarnings("ArrayRecordComponent") // shared bytes, never changed and never compared
-public record SharedFrame(List<SharedDelta> deltas, Set<String> maps, byte[] bytes) {
-    public SharedFrame {
-        deltas = List.copyOf(deltas);
-        maps = Set.copyOf(maps);
+public final class SharedFrame {
+    /** To merge a change takes about as long as to send it to so many. */
+    static final int MERGED_FOR_READERS_MIN = 16;
+
+    private final List<SharedDelta> deltas;
+    private final Set<String> maps;
+    private final int readers;
+    private final long keptBytes;
+    private final int cells;
+    private final boolean omits;
+    private volatile byte @Nullable [] bytes;
+    private volatile @Nullable SourceTable knownSources;
+
+    /** Of one change or more, in their order, for so many sessions that want these maps of them. */
+    public SharedFrame(List<SharedDelta> deltas, Set<String> maps, int readers) {
         if (deltas.isEmpty()) {
             throw new IllegalArgumentException("a frame of nothing");
         }
-    }
-
-    /** Some changes, one or more. */
-    public static SharedFrame of(List<SharedDelta> deltas) {
-        return new SharedFrame(deltas, deltas.getFirst().change().maps(), bytes(deltas));
-    }
-
-    private static byte[] bytes(List<SharedDelta> deltas) {
-        if (deltas.size() == 1) {
-            return deltas.getFirst().message();
-        }
-        int length = 0;
+        this.deltas = List.copyOf(deltas);
+        this.maps = Set.copyOf(maps);
+        this.readers = readers;
+        long allBytes = 0;
+        int allCells = 0;
+        boolean isAnyOmitted = false;
         for (SharedDelta delta : deltas) {
-            length += delta.message().length;
+            allBytes += delta.message().length;
+            allCells += delta.change().entries().size();
+            isAnyOmitted |= delta.change() instanceof Change.Omitted;
         }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(length);
-        deltas.forEach(delta -> bytes.writeBytes(delta.message()));
-        return bytes.toByteArray();
+        this.keptBytes = allBytes;
+        this.cells = allCells;
+        this.omits = isAnyOmitted;
+    }
+
+    /** Whole, so they may have cells of other maps. */
+    public List<SharedDelta> deltas() {
+        return deltas;
+    }
+
+    /** Those that {@link #bytes} have cells of. */
+    public Set<String> maps() {
+        return maps;
+    }
+
+    /** Of the messages of all {@link #deltas}, which stay in memory while it waits. */
+    public long keptBytes() {
+        return keptBytes;
+    }
+
+    /** In those bytes. */
+    public int cells() {
+        return cells;
+    }
+
+    /** Whether a change has no message, so that {@link #bytes} would pass over it. */
+    public boolean omits() {
+        return omits;
+    }
+
+    /** Whether each change is of the source that its partition has there. */
+    public boolean isOf(SourceTable sources) {
+        if (!sources.equals(knownSources)) {
+            for (SharedDelta delta : deltas) {
+                if (!delta.isOf(sources)) {
+                    return false;
+                }
+            }
+            knownSources = sources;
+        }
+        return true;
+    }
+
+    /** Its messages, not to be changed. */
+    public byte[] bytes() {
+        byte[] known = bytes;
+        if (known == null) {
+            known = deltas.size() == 1 ? deltas.getFirst().message(maps) : encode();
+            bytes = known;
+        }
+        return known;
+    }
+
+    private byte[] encode() {
+        CborWriter frame = new CborWriter();
+        if (readers < MERGED_FOR_READERS_MIN) {
+            DeltaWriter.writeEach(deltas, maps, frame);
+            return frame.toByteArray();
+        }
+        Map<Integer, List<SharedDelta>> byPartition = new LinkedHashMap<>();
+        for (SharedDelta delta : deltas) {
+            byPartition
+                    .computeIfAbsent(delta.change().partition(), none -> new ArrayList<>(1))
+                    .add(delta);
+        }
+        byPartition.values().forEach(changes -> DeltaWriter.writeMerged(changes, maps, frame));
+        return frame.toByteArray();
     }
 }

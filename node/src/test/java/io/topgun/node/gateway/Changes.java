@@ -12,8 +12,10 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Changes as the hub hands them on, and frames as a client reads them. */
@@ -40,7 +42,14 @@ final class Changes {
     }
 
     static SharedFrame frame(SharedDelta... deltas) {
-        return SharedFrame.of(List.of(deltas));
+        return frame(List.of(deltas));
+    }
+
+    /** For one reader of all their maps. */
+    static SharedFrame frame(List<SharedDelta> deltas) {
+        Set<String> maps = new HashSet<>();
+        deltas.forEach(delta -> maps.addAll(delta.change().maps()));
+        return new SharedFrame(deltas, maps, 1);
     }
 
     static SharedDelta pruned(int partition, long seq, long frontierMs) {

@@ -42,7 +42,7 @@ class NewsTest {
     }
 
     private static SharedFrame frame(String map, int partition, long seq) {
-        return SharedFrame.of(List.of(change(partition, seq, entry(map, "k" + seq, seq))));
+        return Changes.frame(List.of(change(partition, seq, entry(map, "k" + seq, seq))));
     }
 
     private List<Map.Entry<Integer, Cursor>> askedBehind(News news) {
@@ -85,7 +85,7 @@ class NewsTest {
         News news = new News(1, 1 << 20, () -> {});
         Source before = new Source(SessionPeer.OWN.node(), SessionPeer.STORE, SessionPeer.INCARNATION, 0, 9);
         news.add(frame("m", 0, 1));
-        news.add(SharedFrame.of(List.of(
+        news.add(Changes.frame(List.of(
                 SharedDelta.of(change(1, 70, entry("m", "k", 1)).change(), before))));
         news.add(session -> peer.switchTo(1, Optional.of(SessionPeer.OWN)));
         news.add(frame("m", 1, 5));

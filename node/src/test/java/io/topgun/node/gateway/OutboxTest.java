@@ -12,16 +12,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.topgun.crdt.CounterCell;
+import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
+import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
+import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -69,21 +73,68 @@ class OutboxTest {
     }
 
     @Test
-    void shouldSplitAFrameThatIsNotAlone() {
+    void shouldSendFramesAsTheyAreWhenTheyHaveWaitedForTheEventLoop() {
+        List<SharedFrame> frames = IntStream.range(0, 10)
+                .mapToObj(seq -> frame(IntStream.range(0, 200)
+                        .mapToObj(partition -> change(partition, seq, entry("m", "k" + seq, 1)))
+                        .toList()))
+                .toList();
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        all.writeBytes(MessageCodec.encode(new Message.Synced(1)));
+        frames.forEach(frame -> all.writeBytes(frame.bytes()));
+        Outbox roomy = new Outbox(() -> 1 << 20, 1 << 20, () -> {});
+        roomy.add(new Message.Synced(1));
+        frames.forEach(roomy::add);
+        assertArrayEquals(all.toByteArray(), roomy.poll(MAP).orElseThrow());
+    }
+
+    @Test
+    void shouldMergeWhatWaitsForTheLinkAndNothingBehindThat() {
         outbox.add(frame(change(3, 7, entry("m", "k", 1))));
+        outbox.merge();
         outbox.add(frame(change(3, 8, entry("m", "l", 2)), change(4, 1, entry("m", "l", 1))));
-        outbox.add(new Message.Synced(1));
         assertEquals(
                 List.of(
-                        new Message.Synced(1),
                         new Message.Delta(3, 0, 8, List.of(entry("m", "k", 1), entry("m", "l", 2))),
                         new Message.Delta(4, 0, 1, List.of(entry("m", "l", 1)))),
                 poll());
+        outbox.add(change(3, 9, entry("m", "k", 3)));
+        outbox.add(change(3, 10, entry("m", "k", 4)));
+        assertEquals(2, poll().size());
+    }
+
+    private static Entry large(long ms) {
+        byte[] value = new CborWriter().bytes(new byte[Outbox.LARGE_CELL_BYTES]).toByteArray();
+        return new Entry("m", "k", ValueCell.set(Stamp.of(ms, 0, "w"), value, Life.FOREVER));
+    }
+
+    @Test
+    void shouldSendTheLastOneOnlyWhenLargeCellsOfAKeyMeet() {
+        for (int seq = 2; seq < 10; seq += 2) {
+            outbox.add(frame(change(3, seq - 1, large(seq - 1))));
+            outbox.add(frame(change(3, seq, large(seq))));
+            assertEquals(List.of(new Message.Delta(3, 0, seq, List.of(large(seq)))), poll());
+        }
+    }
+
+    @Test
+    void shouldCloseAFrameOfSharedOnesWhenItIsFull() {
+        IntStream.range(0, 100).forEach(seq -> outbox.add(frame(change(3, seq, entry("m", "k", 1)))));
+        assertEquals(1020, outbox.poll(MAP).orElseThrow().length, 20);
+    }
+
+    @Test
+    void shouldLetFramesGoThatPassTheBoundTogether() {
+        IntStream.range(5, 1000).forEach(seq -> outbox.add(frame(change(3, seq, entry("m", "k", 1)))));
+        assertEquals(Optional.empty(), outbox.poll(MAP));
+        assertEquals(Optional.of(Map.entry(3, Cursor.at(4))), outbox.takeBehind(none -> false));
     }
 
     @Test
     void shouldSplitAFrameThatHasMapsWhichAreSubscribedNoMore() {
+        outbox.add(frame(change(3, 7, entry("m", "k", 1))));
         outbox.add(frame(change(3, 8, entry("m", "l", 2), entry("secret", "l", 2))));
+        assertEquals(List.of(new Message.Delta(3, 0, 7, List.of(entry("m", "k", 1)))), poll());
         assertEquals(List.of(new Message.Delta(3, 0, 8, List.of(entry("m", "l", 2)))), poll());
     }
 
@@ -103,12 +154,20 @@ class OutboxTest {
     }
 
     @Test
+    void shouldLetNothingOfAFrameOvertakeWhatItOmits() {
+        SharedDelta omitted = SharedDelta.of(new Change.Omitted(3, 7, MAP), SessionPeer.OWN);
+        outbox.add(frame(change(4, 1, entry("m", "l", 1)), omitted, change(3, 8, entry("m", "k", 1))));
+        assertEquals(List.of(new Message.Delta(4, 0, 1, List.of(entry("m", "l", 1)))), poll());
+        assertEquals(Optional.of(Map.entry(3, Cursor.at(6))), outbox.takeBehind(none -> false));
+    }
+
+    @Test
     void shouldLetAFrameGoThatPassesTheBound() {
         List<SharedDelta> many = new ArrayList<>();
         for (int seq = 1; seq <= 1000; seq++) {
             many.add(change(3, seq, entry("m", "k" + seq, seq)));
         }
-        outbox.add(SharedFrame.of(many));
+        outbox.add(frame(many));
         assertEquals(Optional.empty(), outbox.poll(MAP));
         assertEquals(Optional.of(Map.entry(3, Cursor.at(0))), outbox.takeBehind(none -> false));
     }
@@ -130,6 +189,7 @@ class OutboxTest {
     void shouldMakeOneMessageOfAPartitionsChanges() {
         outbox.add(change(3, 7, entry("m", "a", 1)));
         outbox.add(change(3, 8, entry("m", "b", 2), entry("m", "a", 3)));
+        outbox.merge();
         assertEquals(List.of(new Message.Delta(3, 0, 8, List.of(entry("m", "a", 3), entry("m", "b", 2)))), poll());
     }
 
@@ -139,6 +199,7 @@ class OutboxTest {
         OrTag tag = OrTag.live(Stamp.of(9, 0, "w"), new byte[] {1});
         outbox.add(change(3, 7, new Entry("m", "a", OrCell.of(tag))));
         outbox.add(change(3, 8, entry("m", "a", 1)));
+        outbox.merge();
         assertEquals(List.of(new Message.Delta(3, 0, 8, List.of(entry("m", "a", 1)))), poll());
     }
 
@@ -244,6 +305,7 @@ class OutboxTest {
         outbox.add(change(3, 8, entry("m", "b", 2)));
         outbox.add(pruned(3, 9, 1000));
         outbox.add(change(3, 10, entry("m", "c", 3)));
+        outbox.merge();
         assertEquals(
                 List.of(
                         new Message.Delta(3, 0, 8, List.of(entry("m", "a", 1), entry("m", "b", 2))),
@@ -266,6 +328,7 @@ class OutboxTest {
         for (int seq = 1; seq <= writers; seq++) {
             roomy.add(change(3, seq, new Entry("m", "likes", CounterCell.share(Stamp.of(1, 0, "w" + seq), 1, 0))));
         }
+        roomy.merge();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         Optional<byte[]> frame = roomy.poll(MAP);
@@ -299,6 +362,7 @@ class OutboxTest {
         for (int waiting = 1; waiting <= 2; waiting++) {
             seen.clear();
             Collections.nCopies(waiting, wide).forEach(outbox::add);
+            outbox.merge();
             assertArrayEquals(
                     MessageCodec.encode(new Message.Delta(3, 0, 7, own)),
                     outbox.poll(Set.of("m5", "m70", "other")).orElseThrow());

@@ -54,6 +54,9 @@ class SlowReaderLawsTest {
         /** The event loop comes to what waits for the session. */
         record Take() implements Step {}
 
+        /** The socket takes no more for now. */
+        record Stall() implements Step {}
+
         /** The socket takes a frame. */
         record Poll() implements Step {}
 
@@ -98,6 +101,9 @@ class SlowReaderLawsTest {
         private final Map<Long, Copy> copies = new HashMap<>();
         private final Set<Long> synced = new HashSet<>();
         private final News news = new News(2, 1_000, () -> {});
+        /** It hears of a map that is closed only behind its next frame. */
+        private final Set<String> mapsAtTheHub = new HashSet<>();
+
         private long lastSubId;
         /** Whether the event loop comes to the session only by a step of its own. */
         boolean isLoopBehind;
@@ -112,6 +118,7 @@ class SlowReaderLawsTest {
 
         private void open(String map) {
             copies.put(++lastSubId, new Copy(map));
+            mapsAtTheHub.add(map);
             peer.subscribe(lastSubId, List.of(map), Map.of());
         }
 
@@ -141,13 +148,16 @@ class SlowReaderLawsTest {
                 }
                 case Step.Tell tell -> {
                     List<SharedDelta> told = new ArrayList<>();
-                    while (!untold.isEmpty() && told.size() < tell.changes() && areAlike(told, untold.element())) {
+                    while (!untold.isEmpty() && told.size() < tell.changes()) {
                         told.add(untold.remove());
                     }
                     if (!told.isEmpty()) {
-                        news.add(SharedFrame.of(told));
+                        news.add(new SharedFrame(told, mapsAtTheHub, tell.changes() % 2 == 0 ? 1 : 1_000));
                     }
+                    mapsAtTheHub.retainAll(
+                            copies.values().stream().map(copy -> copy.map).toList());
                 }
+                case Step.Stall stall -> peer.session.onSocketFull();
                 case Step.Take take -> news.tell(peer.session);
                 case Step.Poll poll -> peer.poll().forEach(this::onMessage);
                 case Step.Answer answer -> {
@@ -163,11 +173,6 @@ class SlowReaderLawsTest {
                 news.tell(peer.session);
             }
             answerTheEmpty();
-        }
-
-        private static boolean areAlike(List<SharedDelta> told, SharedDelta next) {
-            return told.isEmpty()
-                    || told.getFirst().change().getClass().equals(next.change().getClass());
         }
 
         private void answerTheEmpty() {
@@ -277,6 +282,7 @@ class SlowReaderLawsTest {
                 Tuple.of(1, prunes),
                 Tuple.of(4, Arbitraries.integers().between(1, 12).map(Step.Tell::new)),
                 Tuple.of(1, Arbitraries.just(new Step.Take())),
+                Tuple.of(1, Arbitraries.just(new Step.Stall())),
                 Tuple.of(4, Arbitraries.just(new Step.Poll())),
                 Tuple.of(1, Arbitraries.just(new Step.Toggle())),
                 Tuple.of(4, answers));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.hub.SharedDelta;
-import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.Source;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
@@ -173,7 +172,7 @@ class SourceSwitchLawsTest {
                 }
             }
             if (!told.isEmpty()) {
-                peer.session.onChanges(SharedFrame.of(told));
+                peer.session.onChanges(Changes.frame(told));
             }
         }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Which changes a hub tells and forwards together, and how long one waits for others. */
@@ -87,7 +88,7 @@ class HubGatheringTest {
     }
 
     @Test
-    void shouldTellTogetherOnlyWhatTheSameOnesWant() {
+    void shouldTellEachWhatItWantsInOneFrame() {
         Hubs.Listener listener = listenerOfTwoPartitions();
         Hubs.Listener other = a.listener(1, "n");
         a.inHand.add(9, 1);
@@ -97,7 +98,7 @@ class HubGatheringTest {
         a.publish(new Change.Pruned(3, 9, 1_000));
         a.publish(change(3, 10, "m", "n"));
         a.run(new Hub.Flush());
-        assertEquals(List.of(2, 1, 1), listener.frames);
+        assertEquals(List.of(4), listener.frames);
         assertEquals(List.of(7L, 1L, 9L, 10L), listener.seqs());
         assertEquals(List.of(8L, 9L, 10L), other.seqs());
     }
@@ -146,6 +147,49 @@ class HubGatheringTest {
         b.publish(change(4, 1, "m"));
         hubs.settle();
         assertEquals(List.of(2), listener.frames);
+    }
+
+    /** One of a thousand, who have just been told as many changes as a burst may have. */
+    private Hubs.Listener listenerBehindABurst(Hubs.Host host) {
+        Hubs.Listener listener = host.listener(1, "m");
+        IntStream.range(1, 1_000).forEach(other -> host.listener(1, "m"));
+        IntStream.rangeClosed(1, 5).forEach(seq -> host.publish(change(3, seq, "m")));
+        assertEquals(List.of(1, 1, 1, 1, 1), listener.frames);
+        listener.frames.clear();
+        return listener;
+    }
+
+    @Test
+    void shouldGatherForAMomentWhenItTellsMoreThanSocketsTake() {
+        listenerOfTwoPartitions();
+        Hubs.Listener listener = listenerBehindABurst(a);
+        a.publish(change(3, 6, "m"));
+        a.publish(change(3, 7, "m"));
+        assertEquals(List.of(), listener.frames);
+        assertEquals(Optional.of(Duration.ofMillis(2)), a.flushDue());
+        hubs.nowMs += 2;
+        a.run(new Hub.Flush());
+        assertEquals(List.of(2), listener.frames);
+    }
+
+    @Test
+    void shouldNotWaitTheLongerForAllThatWasTooMuchToWait() {
+        listenerOfTwoPartitions();
+        listenerBehindABurst(a);
+        for (int seq = 6; seq < 100; seq++) {
+            a.publish(new Change.Merged(3, seq, Set.of("m"), List.of(), new byte[40_000]));
+        }
+        assertEquals(Optional.of(Duration.ofMillis(4)), a.flushDue());
+    }
+
+    @Test
+    void shouldForwardAtOnceWhileItsOwnSubscribersWait() {
+        Hubs.Listener far = listenerOfAnotherNode();
+        Hubs.Listener near = listenerBehindABurst(b);
+        b.publish(change(3, 6, "m"));
+        hubs.settle();
+        assertEquals(List.of(), near.frames);
+        assertEquals(6, far.seqs().getLast());
     }
 
     /** It may have what entered a selection of which the other node had promised nothing yet. */

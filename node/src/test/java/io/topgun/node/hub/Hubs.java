@@ -79,6 +79,7 @@ final class Hubs {
     static final class Listener implements Subscriber {
         final List<SharedDelta> told = new ArrayList<>();
         final List<Integer> frames = new ArrayList<>();
+        final List<SharedFrame> shared = new ArrayList<>();
         final List<Long> interests = new ArrayList<>();
         SourceTable sources = SourceTable.NONE;
         boolean isLost;
@@ -89,6 +90,7 @@ final class Hubs {
                 Source now = sources.of(delta.change().partition()).orElseThrow();
                 assertTrue(now.is(delta.source()), "told of another source than the one told of last");
             }
+            shared.add(frame);
             told.addAll(frame.deltas());
             frames.add(frame.deltas().size());
         }
