@@ -13,7 +13,9 @@ record FanoutLoad(int subscribers, Pace pace) {
         /** Eight changes at once, 20 times a second. */
         EIGHT("8 per tick", 8, 20),
         /** As fast as all subscribers get them, {@value Group#WINDOW} changes on their way. */
-        LOADED("loaded", 1, 0);
+        LOADED("loaded", 1, 0),
+        /** A single change, a thousand times a second: far more often than a server gets round its sockets. */
+        STREAM("1,000 a second", 1, 1_000);
 
         private final String title;
         private final int changes;
@@ -33,7 +35,8 @@ record FanoutLoad(int subscribers, Pace pace) {
         void publish(Broadcaster.Publisher publisher, Group group, long startNanos, Duration time)
                 throws IOException, InterruptedException {
             long ticks = Math.max(1, time.toMillis() * perSecond / 1000);
-            for (long tick = 0; tick < ticks; tick++) {
+            long giveUpNanos = startNanos + 2 * time.toNanos(); // a server that cannot follow would take minutes
+            for (long tick = 0; tick < ticks && System.nanoTime() < giveUpNanos; tick++) {
                 long due = startNanos + tick * 1_000_000_000 / perSecond;
                 for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
                     LockSupport.parkNanos(wait);

@@ -40,10 +40,11 @@ public final class FanoutScenario {
             FanoutLoad single = new FanoutLoad(count, FanoutLoad.Pace.SINGLE);
             FanoutLoad eight = new FanoutLoad(count, FanoutLoad.Pace.EIGHT);
             FanoutLoad loaded = new FanoutLoad(count, FanoutLoad.Pace.LOADED);
+            FanoutLoad stream = new FanoutLoad(count, FanoutLoad.Pace.STREAM);
             boolean isLarge = count > FanoutContender.STAY_MAX;
             // Hundreds of thousands of frames a second are more than a loop over all can send: it would fall behind for
             // good.
-            loads.addAll(isLarge ? List.of(single, loaded) : List.of(single, eight, loaded));
+            loads.addAll(isLarge ? List.of(single, loaded) : List.of(single, eight, loaded, stream));
             goals.add(Goal.atMost(1, Metric.CPU_PER_FRAME, WS, loaded));
             goals.add(Goal.atMost(1.5, Metric.CPU_PER_FRAME, NETTY, loaded));
             if (!isLarge) {
