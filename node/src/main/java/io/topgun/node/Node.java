@@ -263,7 +263,8 @@ final class Node {
                 clock,
                 NodeClock::awakeMs,
                 gridSettings.sourceGrace(),
-                sources);
+                sources,
+                HttpServer.EVENT_LOOPS);
         return vitals.start(Hub.create(ports), Hub.NAME);
     }
 

@@ -28,6 +28,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * stream stages and actors, each with a mailbox to wake up for every frame.
  */
 public final class HttpServer {
+    /** Half of the processors: the replicas have the others, and a loop that serves more sockets wakes up less. */
+    public static final int EVENT_LOOPS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+
     /**
      * Connections that the kernel holds before they are accepted, as far as {@code net.core.somaxconn} lets it. All clients of a node that
      * dies come at once, and who finds no place tries again after 1, 3 and 7 s.
@@ -60,9 +63,7 @@ public final class HttpServer {
 
     /** Binds; unbinds, says good-bye to clients and lets requests end when the system shuts down. */
     public CompletionStage<InetSocketAddress> bind(ActorSystem<?> system, String host, int port) {
-        // Half of the processors: the replicas have the others, and a loop that serves more sockets wakes up less.
-        EventLoopGroup loops = new NioEventLoopGroup(
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2), new DefaultThreadFactory("sockets", true));
+        EventLoopGroup loops = new NioEventLoopGroup(EVENT_LOOPS, new DefaultThreadFactory("sockets", true));
         ConnectionLimit limit = new ConnectionLimit(connectionsMax, filesMax());
         HttpConnection.Shared shared = new HttpConnection.Shared(system, routes.in(system), sync, limit);
         ChannelFuture bound = new ServerBootstrap()

@@ -1,5 +1,6 @@
 package io.topgun.node.gateway;
 
+import io.topgun.crdt.Partitions;
 import io.topgun.node.hub.DeltaWriter;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
@@ -27,7 +28,7 @@ import java.util.function.IntSupplier;
  *
  * <p>Messages keep their order. Live changes are sent as the bytes that others are sent too, however many have waited for the event loop: if
  * each session merged them, a loop that is behind would have the more to do. They are merged, by partition, where bytes cost more than
- * that: if they wait for the link, or their cells are large.
+ * that: if they wait for the link, or are large and of few keys.
  *
  * <p>Past {@code deltaBytesMax} the changes are let go and only the position in front of them is kept: the session reads them again when
  * the socket has drained. So a reader that stops costs a bounded amount and nobody waits for it.
@@ -69,7 +70,7 @@ final class Outbox {
     /**
      * An empty outbox.
      *
-     * @param frameBytes size at which a frame is closed; one message may pass it
+     * @param frameBytes size at which a frame is closed; one message or shared frame may pass it
      * @param deltaBytesMax bytes of waiting changes at most
      * @param onOverflow told when they are let go
      */
@@ -271,10 +272,20 @@ final class Outbox {
         if (isEmpty()) {
             return Optional.empty();
         }
-        if (whole.size() != 1 && deltaBytes > deltaCells * LARGE_CELL_BYTES) {
+        if (areLargeAndOfFewKeys()) {
             merge();
         }
         return Optional.of(isWholeNext(maps) ? frameWithWhole(maps) : frameWithSplit(maps));
+    }
+
+    /** Whether to merge the changes that wait takes less than to send them. Many keys would lie in more partitions, as they spread evenly. */
+    private boolean areLargeAndOfFewKeys() {
+        boolean isOneSharedFrame = whole.size() == 1; // merged already, if many read it
+        if (isOneSharedFrame || deltaBytes <= deltaCells * LARGE_CELL_BYTES) {
+            return false;
+        }
+        int partitions = whole.isEmpty() ? deltas.size() : SharedFrame.partitionCount(whole);
+        return 2L * partitions <= Math.min(deltaCells, Partitions.COUNT);
     }
 
     /** A subscription may have ended since a frame came. */
@@ -316,8 +327,10 @@ final class Outbox {
     }
 
     private void write(List<SharedDelta> changes, Set<String> maps, CborWriter frame) {
+        long before = deltaBytes;
         changes.forEach(this::countOut);
-        if (isToMerge) {
+        // Those of a partition go in one frame, and behind a gap they may be of seconds.
+        if (isToMerge || before - deltaBytes > frameBytes.getAsInt()) {
             DeltaWriter.writeMerged(changes, maps, frame);
         } else {
             DeltaWriter.writeEach(changes, maps, frame);

@@ -8,6 +8,7 @@ import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.Source;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.hub.Subscriber;
+import io.topgun.node.partition.Change;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
@@ -17,7 +18,6 @@ import io.topgun.protocol.MessageCodec;
 import io.topgun.protocol.ProtocolException;
 import java.time.Instant;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -327,8 +327,8 @@ final class Session {
             return;
         }
         for (SharedDelta delta : frame.deltas()) {
-            Set<String> changed = delta.change().maps();
-            if (delta.isOf(sources) && (changed.isEmpty() || !Collections.disjoint(changed, maps))) {
+            Change change = delta.change();
+            if (delta.isOf(sources) && (change.maps().isEmpty() || change.concerns(maps))) {
                 outbox.add(delta);
             }
         }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Changes that wait to be told together: to each subscriber in one frame, in the order in which they came. */
+/** Changes that wait to be told together: to each subscriber in one frame, in which those of a partition keep their order. */
 final class Gathering {
     private static final int BYTES_MAX = 32 << 10;
 
@@ -39,20 +39,18 @@ final class Gathering {
         bytes += delta.message().length;
     }
 
-    /** Tells what waited; returns the {@link Throttle#costNs} of that. */
-    long tell(Interests interests) {
-        long costNs = 0;
-        for (Interests.Audience audience : interests.audiences(ofMap.keySet(), !frontiers.isEmpty())) {
+    /** Tells what waited; returns whom. */
+    List<Interests.Audience> tell(Interests interests) {
+        List<Interests.Audience> audiences = interests.audiences(ofMap.keySet(), !frontiers.isEmpty());
+        for (Interests.Audience audience : audiences) {
             SharedFrame frame = frameFor(audience);
             audience.subscribers().forEach(one -> one.onChanges(frame));
-            costNs += Throttle.costNs(
-                    audience.subscribers().size(), audience.maps().size());
         }
         deltas.clear();
         ofMap = new HashMap<>();
         frontiers.clear();
         bytes = 0;
-        return costNs;
+        return audiences;
     }
 
     private SharedFrame frameFor(Interests.Audience audience) {

@@ -44,6 +44,8 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     /** For so long a change waits for others that the journals have in hand; where nothing comes, a tick of the scheduler more. */
     private static final long HOLD_MS_MAX = 2;
 
+    private static final long AT_ONCE = 0;
+
     /** What the hub is told. */
     public sealed interface Command {}
 
@@ -126,13 +128,14 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
             NodeClock clock,
             LongSupplier nowMs,
             Duration grace,
-            SourceBoard board) {}
+            SourceBoard board,
+            int eventLoops) {}
 
     private final Ports ports;
     private final TimerScheduler<Command> timers;
     private final Interests interests = new Interests();
     private final Gathering gathering = new Gathering();
-    private final Throttle throttle = new Throttle();
+    private final Throttle throttle;
     private final Refs refs;
     private final Map<Integer, Object> readHere = new HashMap<>();
     private final Gaps gaps;
@@ -167,6 +170,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         ActorRef<Command> me = context.getSelf();
         view = ports.directory().view();
         self = view.self();
+        throttle = new Throttle(ports.eventLoops());
         gaps = new Gaps(ports.grace(), ports.nowMs());
         uplinks = new Uplinks(self, me, ports.hubs(), ports.peers());
         downlinks = new Downlinks(self, ports.peers(), ports.clock());
@@ -253,15 +257,11 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private void flush(long waitMs) {
         isHolding = false;
         downlinks.flush();
-        if (waitMs == 0) {
+        if (waitMs == AT_ONCE) {
             tellGathered();
-        } else {
+        } else if (!gathering.isEmpty()) {
             timers.startSingleTimer(new Flush(), Duration.ofMillis(waitMs));
         }
-    }
-
-    private void flush() {
-        flush(0);
     }
 
     private void tellGathered() {
@@ -271,7 +271,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     }
 
     private void onInterest(Interest interest) {
-        flush(); // what came before is not for this subscriber
+        flush(AT_ONCE); // what came before is not for this subscriber
         interests.add(interest.subscriber(), interest.maps());
         ports.selections().add(interest.maps()); // before anybody reads them
         if (uplinks.cover(interest.maps())) {
@@ -388,7 +388,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     private void switchTo(Map<Integer, Optional<Source>> changed) {
         if (!changed.isEmpty()) {
             changed.forEach(gaps::switched);
-            flush(); // in one order with the changes
+            flush(AT_ONCE); // in one order with the changes
             table = table.with(changed);
             interests.all().forEach(subscriber -> subscriber.onSources(table));
         }

@@ -1,8 +1,10 @@
 package io.topgun.node.hub;
 
+import io.topgun.crdt.Partitions;
 import io.topgun.node.partition.Change;
 import io.topgun.protocol.CborWriter;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ public final class SharedFrame {
     private final int readers;
     private final long keptBytes;
     private final int cells;
+    private final BitSet partitions = new BitSet(Partitions.COUNT);
     private final boolean omits;
     private volatile byte @Nullable [] bytes;
     private volatile @Nullable SourceTable knownSources;
@@ -41,12 +44,20 @@ public final class SharedFrame {
         boolean isAnyOmitted = false;
         for (SharedDelta delta : deltas) {
             allBytes += delta.message().length;
+            partitions.set(delta.change().partition());
             allCells += delta.change().entries().size();
             isAnyOmitted |= delta.change() instanceof Change.Omitted;
         }
         this.keptBytes = allBytes;
         this.cells = allCells;
         this.omits = isAnyOmitted;
+    }
+
+    /** How many partitions some frames have changes of. */
+    public static int partitionCount(Iterable<SharedFrame> frames) {
+        BitSet all = new BitSet(Partitions.COUNT);
+        frames.forEach(frame -> all.or(frame.partitions));
+        return all.cardinality();
     }
 
     /** Whole, so they may have cells of other maps. */

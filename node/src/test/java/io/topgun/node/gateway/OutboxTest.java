@@ -15,6 +15,7 @@ import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.OrTag;
+import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.hub.SharedDelta;
@@ -115,6 +116,25 @@ class OutboxTest {
             outbox.add(frame(change(3, seq, large(seq))));
             assertEquals(List.of(new Message.Delta(3, 0, seq, List.of(large(seq)))), poll());
         }
+    }
+
+    @Test
+    void shouldMergeNothingWhenLargeCellsAreOfManyKeys() {
+        Outbox roomy = new Outbox(() -> 1 << 20, 1 << 20, () -> {});
+        for (int seq = 1; seq <= 1000; seq++) {
+            String key = "k" + seq;
+            roomy.add(frame(change(Partitions.of(key), seq, new Entry("m", key, large(1).cell()))));
+        }
+        assertEquals(1000, messages(roomy.poll(MAP)).size());
+    }
+
+    @Test
+    void shouldMergeWhenMoreThanAFrameHasWaitedBehindAGap() {
+        outbox.onSource(3, true);
+        assertTrue(outbox.takeBehind(none -> false).isPresent());
+        IntStream.rangeClosed(1, 100).forEach(seq -> outbox.add(frame(change(3, seq, entry("m", "k", seq)))));
+        outbox.readAgainDone(3);
+        assertEquals(List.of(new Message.Delta(3, 0, 100, List.of(entry("m", "k", 100)))), poll());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.hub.SharedDelta;
+import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.Source;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -172,7 +174,12 @@ class SourceSwitchLawsTest {
                 }
             }
             if (!told.isEmpty()) {
-                peer.session.onChanges(Changes.frame(told));
+                int turn =
+                        (int) told.getFirst().change().seq() % 3; // sent as they are, merged for all, or for a socket
+                peer.session.onChanges(new SharedFrame(told, Set.of("m"), turn == 1 ? 1_000 : 1));
+                if (turn == 2) {
+                    peer.session.onSocketFull();
+                }
             }
         }
 

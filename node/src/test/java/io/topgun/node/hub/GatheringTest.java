@@ -162,6 +162,8 @@ class GatheringTest {
                 .shared
                 .getFirst();
         assertTrue(frame.isOf(sources));
-        assertFalse(frame.isOf(sources.with(Map.of(1, Optional.empty()))));
+        SourceTable others = sources.with(Map.of(1, Optional.empty()));
+        assertFalse(frame.isOf(others));
+        assertFalse(frame.isOf(others), "nor for the next session");
     }
 }

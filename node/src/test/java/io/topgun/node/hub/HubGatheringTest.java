@@ -167,7 +167,10 @@ class HubGatheringTest {
         a.publish(change(3, 7, "m"));
         assertEquals(List.of(), listener.frames);
         assertEquals(Optional.of(Duration.ofMillis(2)), a.flushDue());
-        hubs.nowMs += 2;
+        hubs.nowMs++;
+        a.run(new Hub.Flush());
+        assertEquals(Optional.of(Duration.ofMillis(1)), a.flushDue(), "that was too early");
+        hubs.nowMs++;
         a.run(new Hub.Flush());
         assertEquals(List.of(2), listener.frames);
     }
@@ -180,6 +183,16 @@ class HubGatheringTest {
             a.publish(new Change.Merged(3, seq, Set.of("m"), List.of(), new byte[40_000]));
         }
         assertEquals(Optional.of(Duration.ofMillis(4)), a.flushDue());
+    }
+
+    @Test
+    void shouldWaitATenthOfASecondAtMostHoweverManyWereTold() {
+        listenerOfTwoPartitions();
+        String[] maps = IntStream.range(0, 1_000).mapToObj(i -> "m" + i).toArray(String[]::new);
+        IntStream.range(0, 300).forEach(one -> a.listener(1, maps));
+        a.publish(change(3, 1, maps));
+        a.publish(change(3, 2, "m"));
+        assertEquals(Optional.of(Duration.ofMillis(100)), a.flushDue());
     }
 
     @Test

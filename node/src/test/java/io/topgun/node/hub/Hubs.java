@@ -166,7 +166,8 @@ final class Hubs {
                     clock,
                     () -> nowMs,
                     Duration.ofMillis(GRACE_MS),
-                    board))));
+                    board,
+                    1))));
         }
 
         private BehaviorTestKit<Hub.Command> kit() {
