@@ -9,7 +9,6 @@ import io.topgun.node.partition.Cursor;
 import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -260,15 +259,15 @@ final class Outbox {
     }
 
     /** The next frame as {@link #poll} gives it, but that live changes go on waiting for the link. */
-    Optional<byte[]> pollMessages() {
+    Optional<Payload> pollMessages() {
         merge();
         return messages.isEmpty()
                 ? Optional.empty()
-                : Optional.of(frameOfMessages().toByteArray());
+                : Optional.of(Payload.of(frameOfMessages().toByteArray()));
     }
 
     /** The next frame: whole messages up to about {@code frameBytes}; empty if there is nothing to send. */
-    Optional<byte[]> poll(Set<String> maps) {
+    Optional<Payload> poll(Set<String> maps) {
         if (isEmpty()) {
             return Optional.empty();
         }
@@ -293,24 +292,18 @@ final class Outbox {
         return !whole.isEmpty() && maps.containsAll(whole.element().maps());
     }
 
-    private byte[] frameWithWhole(Set<String> maps) {
-        byte[] first =
-                messages.isEmpty() ? takeWhole().bytes() : frameOfMessages().toByteArray();
-        List<byte[]> rest = new ArrayList<>();
-        int bytes = first.length;
+    private Payload frameWithWhole(Set<String> maps) {
+        List<byte[]> pieces = new ArrayList<>();
+        pieces.add(messages.isEmpty() ? takeWhole().bytes() : frameOfMessages().toByteArray());
+        int bytes = pieces.getFirst().length;
         while (bytes < frameBytes.getAsInt() && isWholeNext(maps)) {
-            rest.add(takeWhole().bytes());
-            bytes += rest.getLast().length;
+            pieces.add(takeWhole().bytes());
+            bytes += pieces.getLast().length;
         }
-        if (rest.isEmpty()) {
-            return first;
-        }
-        ByteBuffer frame = ByteBuffer.allocate(bytes).put(first);
-        rest.forEach(frame::put);
-        return frame.array();
+        return new Payload(pieces, bytes);
     }
 
-    private byte[] frameWithSplit(Set<String> maps) {
+    private Payload frameWithSplit(Set<String> maps) {
         split();
         CborWriter frame = frameOfMessages();
         Iterator<Map.Entry<Integer, List<SharedDelta>>> waiting =
@@ -323,7 +316,7 @@ final class Outbox {
             }
         }
         isToMerge &= !deltas.isEmpty();
-        return frame.toByteArray();
+        return Payload.of(frame.toByteArray());
     }
 
     private void write(List<SharedDelta> changes, Set<String> maps, CborWriter frame) {

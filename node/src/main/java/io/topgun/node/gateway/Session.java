@@ -101,16 +101,16 @@ final class Session {
                 && closing.isEmpty();
     }
 
-    Optional<byte[]> poll() {
+    Optional<Payload> poll() {
         if (closing.isEmpty() && outbox.mayGather() && pace.mayGather() && reads.awaitAnswersOfThisNode()) {
             return Optional.empty();
         }
         // To probe for live changes would cost every subscriber: they count once they have outrun its link.
         boolean isBehind = outbox.isBehind();
         boolean isPaced = isBehind || outbox.messageCount() > 0;
-        Optional<byte[]> frame =
+        Optional<Payload> frame =
                 isBehind && reads.awaitProbe() ? outbox.pollMessages() : outbox.poll(subscriptions.told());
-        int bytes = frame.isPresent() ? frame.get().length : 0;
+        int bytes = frame.isPresent() ? frame.get().bytes() : 0;
         pace.sent(isPaced || pace.isLarge(bytes) ? bytes : 0);
         reads.readOn();
         return frame;

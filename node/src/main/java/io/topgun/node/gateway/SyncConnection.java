@@ -366,12 +366,12 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
             write(WebSocketFrames.ping(pace.probe()));
             return true;
         }
-        Optional<byte[]> frame = session().poll();
+        Optional<Payload> frame = session().poll();
         if (frame.isPresent()) {
-            if (pace.isLarge(frame.get().length)) {
+            if (pace.isLarge(frame.get().bytes())) {
                 // A browser sees nothing of it until its end, and is to wait for that.
-                write(WebSocketFrames.binary(
-                        context().alloc(), MessageCodec.encode(new Message.Ping(frame.get().length))));
+                Message notice = new Message.Ping(frame.get().bytes());
+                write(WebSocketFrames.binary(context().alloc(), Payload.of(MessageCodec.encode(notice))));
             }
             write(WebSocketFrames.binary(context().alloc(), frame.get()));
             return true;

@@ -144,16 +144,18 @@ final class WebSocketFrames extends ChannelInboundHandlerAdapter {
     }
 
     /** A binary message as the frame that goes to a client, in one buffer: Netty's encoder makes two, and a socket takes one for less. */
-    static ByteBuf binary(ByteBufAllocator buffers, byte[] bytes) {
-        ByteBuf frame = buffers.directBuffer(HEAD_BYTES_MAX + bytes.length).writeByte(LAST_BINARY);
-        if (bytes.length < LENGTH_OF_16_BITS) {
-            frame.writeByte(bytes.length);
-        } else if (bytes.length < 1 << 16) {
-            frame.writeByte(LENGTH_OF_16_BITS).writeShort(bytes.length);
+    static ByteBuf binary(ByteBufAllocator buffers, Payload payload) {
+        int bytes = payload.bytes();
+        ByteBuf frame = buffers.directBuffer(HEAD_BYTES_MAX + bytes).writeByte(LAST_BINARY);
+        if (bytes < LENGTH_OF_16_BITS) {
+            frame.writeByte(bytes);
+        } else if (bytes < 1 << 16) {
+            frame.writeByte(LENGTH_OF_16_BITS).writeShort(bytes);
         } else {
-            frame.writeByte(LENGTH_OF_64_BITS).writeLong(bytes.length);
+            frame.writeByte(LENGTH_OF_64_BITS).writeLong(bytes);
         }
-        return frame.writeBytes(bytes);
+        payload.pieces().forEach(frame::writeBytes);
+        return frame;
     }
 
     static WebSocketFrame ping(long number) {

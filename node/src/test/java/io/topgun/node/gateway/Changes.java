@@ -1,5 +1,7 @@
 package io.topgun.node.gateway;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
@@ -12,6 +14,7 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
+import java.io.ByteArrayOutputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +59,15 @@ final class Changes {
         return SharedDelta.of(new Change.Pruned(partition, seq, frontierMs), SessionPeer.OWN);
     }
 
-    static List<Message> messages(Optional<byte[]> frame) {
-        return frame.map(bytes -> MessageCodec.decode(bytes, Limits.defaults())).orElse(List.of());
+    static byte[] bytes(Payload frame) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        frame.pieces().forEach(all::writeBytes);
+        assertEquals(frame.bytes(), all.size());
+        return all.toByteArray();
+    }
+
+    static List<Message> messages(Optional<Payload> frame) {
+        return frame.map(some -> MessageCodec.decode(bytes(some), Limits.defaults()))
+                .orElse(List.of());
     }
 }

@@ -26,7 +26,6 @@ import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
-import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -63,13 +62,13 @@ class OutboxTest {
         assertSame(delta.message(), frame(delta).bytes());
         SharedFrame frame = frame(delta, change(3, 8, entry("m", "k", 2)), change(4, 1, entry("m", "l", 1)));
         outbox.add(frame);
-        assertSame(frame.bytes(), outbox.poll(MAP).orElseThrow());
+        assertEquals(List.of(frame.bytes()), outbox.poll(MAP).orElseThrow().pieces());
         assertEquals(
                 List.of(
                         new Message.Delta(3, 0, 7, List.of(entry("m", "k", 1))),
                         new Message.Delta(3, 0, 8, List.of(entry("m", "k", 2))),
                         new Message.Delta(4, 0, 1, List.of(entry("m", "l", 1)))),
-                messages(Optional.of(frame.bytes())));
+                messages(Optional.of(Payload.of(frame.bytes()))));
         assertTrue(outbox.isEmpty());
     }
 
@@ -80,13 +79,13 @@ class OutboxTest {
                         .mapToObj(partition -> change(partition, seq, entry("m", "k" + seq, 1)))
                         .toList()))
                 .toList();
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.writeBytes(MessageCodec.encode(new Message.Synced(1)));
-        frames.forEach(frame -> all.writeBytes(frame.bytes()));
         Outbox roomy = new Outbox(() -> 1 << 20, 1 << 20, () -> {});
         roomy.add(new Message.Synced(1));
         frames.forEach(roomy::add);
-        assertArrayEquals(all.toByteArray(), roomy.poll(MAP).orElseThrow());
+        List<byte[]> pieces = roomy.poll(MAP).orElseThrow().pieces();
+        assertArrayEquals(MessageCodec.encode(new Message.Synced(1)), pieces.getFirst());
+        assertEquals(
+                frames.stream().map(SharedFrame::bytes).toList(), pieces.subList(1, pieces.size()), "the same arrays");
     }
 
     @Test
@@ -140,7 +139,7 @@ class OutboxTest {
     @Test
     void shouldCloseAFrameOfSharedOnesWhenItIsFull() {
         IntStream.range(0, 100).forEach(seq -> outbox.add(frame(change(3, seq, entry("m", "k", 1)))));
-        assertEquals(1020, outbox.poll(MAP).orElseThrow().length, 20);
+        assertEquals(1020, outbox.poll(MAP).orElseThrow().bytes(), 20);
     }
 
     @Test
@@ -236,8 +235,8 @@ class OutboxTest {
         }
         int frames = 0;
         List<Message> all = new ArrayList<>();
-        for (Optional<byte[]> frame = outbox.poll(MAP); frame.isPresent(); frame = outbox.poll(MAP)) {
-            assertTrue(frame.get().length < 1010, "a frame of " + frame.get().length);
+        for (Optional<Payload> frame = outbox.poll(MAP); frame.isPresent(); frame = outbox.poll(MAP)) {
+            assertTrue(frame.get().bytes() < 1010, "a frame of " + frame.get().bytes());
             all.addAll(messages(frame));
             frames++;
         }
@@ -351,7 +350,7 @@ class OutboxTest {
         roomy.merge();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        Optional<byte[]> frame = roomy.poll(MAP);
+        Optional<Payload> frame = roomy.poll(MAP);
         long bytesEach = (threads.getCurrentThreadAllocatedBytes() - before) / writers;
         Message.Delta delta = (Message.Delta) messages(frame).getFirst();
         assertEquals(writers, ((CounterCell) delta.entries().getFirst().cell()).value());
@@ -385,7 +384,7 @@ class OutboxTest {
             outbox.merge();
             assertArrayEquals(
                     MessageCodec.encode(new Message.Delta(3, 0, 7, own)),
-                    outbox.poll(Set.of("m5", "m70", "other")).orElseThrow());
+                    Changes.bytes(outbox.poll(Set.of("m5", "m70", "other")).orElseThrow()));
             assertEquals(Set.copyOf(own), seen);
         }
     }

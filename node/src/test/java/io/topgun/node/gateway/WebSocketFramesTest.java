@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,7 +129,9 @@ class WebSocketFramesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 125, 126, 127, 65_535, 65_536, 70_000})
     void shouldSendAMessageAsOneFrameWithoutAMask(int length) {
-        ByteBuf sent = WebSocketFrames.binary(channel.alloc(), bytes(length));
+        byte[] all = bytes(length);
+        List<byte[]> halves = List.of(Arrays.copyOf(all, length / 2), Arrays.copyOfRange(all, length / 2, length));
+        ByteBuf sent = WebSocketFrames.binary(channel.alloc(), new Payload(halves, length));
         assertArrayEquals(concat(head(FIN | BINARY, length, false), bytes(length)), ByteBufUtil.getBytes(sent));
         sent.release();
     }

@@ -1,0 +1,15 @@
+package io.topgun.node.gateway;
+
+import java.util.List;
+
+/**
+ * The messages of one frame, in pieces that other connections may be sent too: to join them in the heap would take a busy event loop a
+ * quarter of its time.
+ *
+ * @param bytes of all pieces
+ */
+record Payload(List<byte[]> pieces, int bytes) {
+    static Payload of(byte[] messages) {
+        return new Payload(List.of(messages), messages.length);
+    }
+}
