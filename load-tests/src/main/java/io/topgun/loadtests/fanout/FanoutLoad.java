@@ -36,7 +36,7 @@ record FanoutLoad(int subscribers, Pace pace) {
                 throws IOException, InterruptedException {
             long ticks = Math.max(1, time.toMillis() * perSecond / 1000);
             long giveUpNanos = startNanos + 2 * time.toNanos(); // a server that cannot follow would take minutes
-            for (long tick = 0; tick < ticks && System.nanoTime() < giveUpNanos; tick++) {
+            for (long tick = 0; tick < ticks && (this != STREAM || System.nanoTime() < giveUpNanos); tick++) {
                 long due = startNanos + tick * 1_000_000_000 / perSecond;
                 for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
                     LockSupport.parkNanos(wait);

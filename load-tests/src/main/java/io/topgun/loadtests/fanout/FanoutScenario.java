@@ -42,8 +42,7 @@ public final class FanoutScenario {
             FanoutLoad loaded = new FanoutLoad(count, FanoutLoad.Pace.LOADED);
             FanoutLoad stream = new FanoutLoad(count, FanoutLoad.Pace.STREAM);
             boolean isLarge = count > FanoutContender.STAY_MAX;
-            // Hundreds of thousands of frames a second are more than a loop over all can send: it would fall behind for
-            // good.
+            // A loop over so many would take minutes for what is due in a turn.
             loads.addAll(isLarge ? List.of(single, loaded) : List.of(single, eight, loaded, stream));
             goals.add(Goal.atMost(1, Metric.CPU_PER_FRAME, WS, loaded));
             goals.add(Goal.atMost(1.5, Metric.CPU_PER_FRAME, NETTY, loaded));
@@ -55,7 +54,8 @@ public final class FanoutScenario {
         return new Scenario<>(
                 "fanout",
                 "one writer, changes of " + Broadcaster.PAYLOAD_BYTES
-                        + " bytes to all subscribers; operations are changes delivered"
+                        + " bytes to all subscribers; operations are changes delivered; who cannot follow 1,000 a second is sent fewer,"
+                        + " and its times would be worse"
                         + (leftOut.isEmpty() ? "" : "; too few files may be open for " + leftOut + " subscribers"),
                 loads,
                 entrants,

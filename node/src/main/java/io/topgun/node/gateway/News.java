@@ -21,8 +21,8 @@ final class News {
     private final int bytesMax;
     private final Runnable onOverflow;
     /**
-     * A {@link SharedFrame}, a {@link SharedDelta} from which on changes were let go, or a {@link Task}. Of no common type, so that a change
-     * takes each of thousands of sessions a reference and no more.
+     * A {@link SharedFrame}, a {@link SharedDelta} from which on changes were let go, or a {@link Task}. Of no common type, so that a frame
+     * takes each of thousands who share it a reference and no more.
      */
     private List<Object> waiting = new ArrayList<>(1);
     /** Partitions whose changes were let go behind the last task, which may give one another source. */

@@ -46,7 +46,7 @@ final class Outbox {
     private final Runnable onOverflow;
     private ArrayDeque<Waiting> messages = new ArrayDeque<>();
     /** Changes wait either here, or split up in {@link #deltas}. */
-    private final ArrayDeque<SharedFrame> whole = new ArrayDeque<>(1);
+    private ArrayDeque<SharedFrame> whole = new ArrayDeque<>(1);
 
     private final LinkedHashMap<Integer, List<SharedDelta>> deltas = new LinkedHashMap<>();
     /** The longest behind comes first: while changes outrun the link, those that were just read are so again before all were. */
@@ -152,6 +152,9 @@ final class Outbox {
         SharedFrame frame = whole.remove();
         deltaBytes -= frame.keptBytes();
         deltaCells -= frame.cells();
+        if (whole.isEmpty()) {
+            whole = new ArrayDeque<>(1); // it may have grown
+        }
         return frame;
     }
 
@@ -283,8 +286,16 @@ final class Outbox {
         if (isOneSharedFrame || deltaBytes <= deltaCells * LARGE_CELL_BYTES) {
             return false;
         }
-        int partitions = whole.isEmpty() ? deltas.size() : SharedFrame.partitionCount(whole);
-        return 2L * partitions <= Math.min(deltaCells, Partitions.COUNT);
+        int changes = 0;
+        for (SharedFrame frame : whole) {
+            changes += frame.deltas().size();
+        }
+        for (List<SharedDelta> some : deltas.values()) {
+            changes += some.size();
+        }
+        int writes = changes / 2; // at least: each may be a change of selections, too
+        int partitions = deltas.size() + SharedFrame.partitionCount(whole);
+        return 2 * partitions <= Math.min(writes, Partitions.COUNT);
     }
 
     /** A subscription may have ended since a frame came. */
@@ -296,7 +307,7 @@ final class Outbox {
         List<byte[]> pieces = new ArrayList<>();
         pieces.add(messages.isEmpty() ? takeWhole().bytes() : frameOfMessages().toByteArray());
         int bytes = pieces.getFirst().length;
-        while (bytes < frameBytes.getAsInt() && isWholeNext(maps)) {
+        while (isWholeNext(maps) && bytes + whole.element().bytes().length <= frameBytes.getAsInt()) {
             pieces.add(takeWhole().bytes());
             bytes += pieces.getLast().length;
         }

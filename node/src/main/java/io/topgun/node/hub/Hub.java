@@ -117,6 +117,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
      * @param nowMs a clock that only runs forward
      * @param grace how long subscribers wait for a partition that has no source
      * @param board told how many partitions have a source
+     * @param eventLoops how many threads write to the subscribers
      */
     public record Ports(
             Directory directory,

@@ -75,7 +75,7 @@ public final class SharedFrame {
         return keptBytes;
     }
 
-    /** In those bytes. */
+    /** Of all {@link #deltas}. */
     public int cells() {
         return cells;
     }

@@ -110,9 +110,8 @@ class OutboxTest {
 
     @Test
     void shouldSendTheLastOneOnlyWhenLargeCellsOfAKeyMeet() {
-        for (int seq = 2; seq < 10; seq += 2) {
-            outbox.add(frame(change(3, seq - 1, large(seq - 1))));
-            outbox.add(frame(change(3, seq, large(seq))));
+        for (int seq = 4; seq < 20; seq += 4) {
+            IntStream.rangeClosed(seq - 3, seq).forEach(next -> outbox.add(frame(change(3, next, large(next)))));
             assertEquals(List.of(new Message.Delta(3, 0, seq, List.of(large(seq)))), poll());
         }
     }
@@ -120,11 +119,14 @@ class OutboxTest {
     @Test
     void shouldMergeNothingWhenLargeCellsAreOfManyKeys() {
         Outbox roomy = new Outbox(() -> 1 << 20, 1 << 20, () -> {});
-        for (int seq = 1; seq <= 1000; seq++) {
-            String key = "k" + seq;
-            roomy.add(frame(change(Partitions.of(key), seq, new Entry("m", key, large(1).cell()))));
+        for (int writes : List.of(2, 100, 1000)) {
+            for (int seq = 1; seq <= writes; seq++) {
+                Entry entry = new Entry("m", "k" + seq, large(1).cell());
+                SharedDelta change = change(Partitions.of(entry.key()), seq, entry);
+                roomy.add(frame(change, change)); // as for a map and its selection
+            }
+            assertEquals(2 * writes, messages(roomy.poll(MAP)).size());
         }
-        assertEquals(1000, messages(roomy.poll(MAP)).size());
     }
 
     @Test
@@ -139,7 +141,7 @@ class OutboxTest {
     @Test
     void shouldCloseAFrameOfSharedOnesWhenItIsFull() {
         IntStream.range(0, 100).forEach(seq -> outbox.add(frame(change(3, seq, entry("m", "k", 1)))));
-        assertEquals(1020, outbox.poll(MAP).orElseThrow().bytes(), 20);
+        assertEquals(980, outbox.poll(MAP).orElseThrow().bytes(), 20);
     }
 
     @Test
