@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
-import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Test;
 
 /** Who is told which changes, and what their frames hold. */
 class GatheringTest {
@@ -126,7 +126,7 @@ class GatheringTest {
         }
     }
 
-    @Example
+    @Test
     void shouldShareAFrameWhenWhatElseIsWantedHasNotChanged() {
         List<Hubs.Listener> listeners = tell(
                 List.of(merged(0, 1, "m"), merged(0, 2, "n"), merged(0, 3, "m", "n")),
@@ -136,7 +136,7 @@ class GatheringTest {
                 listeners.get(2).shared.getFirst().bytes());
     }
 
-    @Example
+    @Test
     void shouldMergeTheChangesOfAPartitionWhenManyAreTold() {
         List<Hubs.Listener> listeners = tell(
                 List.of(
@@ -155,7 +155,7 @@ class GatheringTest {
                 messages(listeners.getFirst().shared.getFirst()));
     }
 
-    @Example
+    @Test
     void shouldKnowAFrameNotToBeOfOtherSourcesWhenItWasOfSome() {
         SharedFrame frame = tell(List.of(merged(0, 1, "m"), merged(1, 1, "m")), List.of(Set.of("m")))
                 .getFirst()
