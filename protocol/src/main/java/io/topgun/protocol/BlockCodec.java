@@ -10,12 +10,17 @@ public final class BlockCodec {
 
     /** Writes a block in the order of the entries; the fewer changes of map in a row, the smaller. */
     public static void write(CborWriter out, List<Entry> entries) {
-        BlockWriter.write(out, entries);
+        if (entries instanceof SharedEntries shared) {
+            byte[] block = shared.block();
+            out.raw(block, 0, block.length);
+        } else {
+            BlockWriter.write(out, entries);
+        }
     }
 
-    /** The entries as a block alone. */
+    /** The entries as a block alone; that of {@link SharedEntries} is not to be changed. */
     public static byte[] toBytes(List<Entry> entries) {
-        return BlockWriter.toBytes(entries);
+        return entries instanceof SharedEntries shared ? shared.block() : BlockWriter.toBytes(entries);
     }
 
     /** Reads a block alone, as {@link #read(CborReader)} does. */

@@ -102,7 +102,7 @@ public sealed interface Message {
             long subId, int partition, int ref, long seq, boolean more, List<Entry> entries, OptionalLong frontierMs)
             implements Message {
         public Snapshot {
-            entries = List.copyOf(entries);
+            entries = SharedEntries.unmodifiable(entries);
         }
     }
 
@@ -112,7 +112,7 @@ public sealed interface Message {
     /** Live changes of a partition. */
     record Delta(int partition, int ref, long seq, List<Entry> entries) implements Message {
         public Delta {
-            entries = List.copyOf(entries);
+            entries = SharedEntries.unmodifiable(entries);
         }
     }
 

@@ -2,10 +2,12 @@ package io.topgun.node.gateway;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
@@ -36,6 +38,10 @@ public final class HttpServer {
      * dies come at once, and who finds no place tries again after 1, 3 and 7 s.
      */
     private static final int BACKLOG = 16_384;
+
+    /** Netty's own sizes, but for the greatest: by one read a client may overdraw its share of {@link Turns}. */
+    private static final RecvByteBufAllocator READ_BUFFERS =
+            new AdaptiveRecvByteBufAllocator(64, 2_048, Turns.SPARSE_BYTES).maxMessagesPerRead(64);
 
     private static final int STOP_SECONDS_MAX = 3;
 
@@ -73,6 +79,7 @@ public final class HttpServer {
                 // Accepts one by one, so that each is counted before the next.
                 .option(ChannelOption.RCVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
                 .handler(limit)
+                .childOption(ChannelOption.RCVBUF_ALLOCATOR, READ_BUFFERS)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {

@@ -24,6 +24,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** The grid as a session reaches it from its node: replicas here directly, others over the network. */
 public final class NodeGrid implements Grid {
+    /** Some 100,000 small operations for each event loop: more are done no faster, and every write waits behind them. */
+    private static final long CROWDED_BYTES = Math.min(Apply.HEAP_BYTES_MAX / 2, (32L << 20) * HttpServer.EVENT_LOOPS);
+
     private final Ports ports;
     private final AtomicLong bytesInFlight = new AtomicLong();
 
@@ -57,6 +60,11 @@ public final class NodeGrid implements Grid {
         return ports.clock().hasStepped() && !isAlone()
                 ? Optional.empty()
                 : ports.clock().fault();
+    }
+
+    /** Whether backlogs are to wait, so that there is no {@link #fault} for those who write little. */
+    boolean isCrowded() {
+        return bytesInFlight.get() >= CROWDED_BYTES;
     }
 
     @Override

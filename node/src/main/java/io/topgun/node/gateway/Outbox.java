@@ -63,8 +63,8 @@ final class Outbox {
     private boolean isToMerge;
     private boolean closing;
 
-    /** A message that waits; its cells are encoded already where others are sent them too. */
-    private record Waiting(Message message, Optional<byte[]> block) {}
+    /** A message that waits, with how much of it is kept for others anyway. */
+    private record Waiting(Message message, int sharedBytes) {}
 
     /**
      * An empty outbox.
@@ -80,14 +80,14 @@ final class Outbox {
     }
 
     void add(Message message) {
-        add(new Waiting(message, Optional.empty()));
+        add(new Waiting(message, 0));
     }
 
-    /** Adds a SNAPSHOT that others are sent too, with this block of its cells. */
-    void add(Message.Snapshot snapshot, byte[] block) {
-        add(new Waiting(snapshot, Optional.of(block)));
+    /** Adds a SNAPSHOT that others are sent too, with cells of so many bytes. */
+    void addShared(Message.Snapshot snapshot, int bytes) {
+        add(new Waiting(snapshot, bytes));
         sharedSnapshots++;
-        sharedBytes += block.length;
+        sharedBytes += bytes;
     }
 
     private void add(Waiting waiting) {
@@ -344,7 +344,7 @@ final class Outbox {
     private CborWriter frameOfMessages() {
         CborWriter frame = new CborWriter();
         while (!messages.isEmpty() && frame.size() < frameBytes.getAsInt()) {
-            encode(next(), frame);
+            MessageCodec.encode(next().message(), frame);
         }
         return frame;
     }
@@ -357,22 +357,14 @@ final class Outbox {
         } else if (next.message() instanceof Message.Ack ack) {
             refusals -= ack.rejections().size();
         }
-        next.block().ifPresent(block -> {
+        if (next.sharedBytes() > 0) {
             sharedSnapshots--;
-            sharedBytes -= block.length;
-        });
+            sharedBytes -= next.sharedBytes();
+        }
         if (messages.isEmpty()) {
             // It grows for who catches up, and would keep that as long as the connection.
             messages = new ArrayDeque<>();
         }
         return next;
-    }
-
-    private static void encode(Waiting next, CborWriter frame) {
-        if (next.message() instanceof Message.Snapshot snapshot && next.block().isPresent()) {
-            MessageCodec.encode(snapshot, next.block().get(), frame);
-        } else {
-            MessageCodec.encode(next.message(), frame);
-        }
     }
 }

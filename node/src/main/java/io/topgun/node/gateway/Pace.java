@@ -80,6 +80,10 @@ final class Pace {
         return mayAsk(Outbox.GATHERED_SNAPSHOTS_MAX);
     }
 
+    long answerBytes() {
+        return answerBytes;
+    }
+
     int frameBytes() {
         return (int) Math.min(windowBytes / FRAMES, frameBytesMax);
     }

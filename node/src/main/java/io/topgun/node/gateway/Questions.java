@@ -108,6 +108,17 @@ final class Questions {
             };
         }
 
+        PartitionReplica.Command command(long tag, int bytesMax, ActorRef<ReadReply> replyTo) {
+            return switch (purpose) {
+                case Purpose.Behind behind ->
+                    new PartitionReplica.Read(tag, behind.maps(), behind.from(), bytesMax, replyTo);
+                case Purpose.Begin begin ->
+                    new PartitionReplica.Read(tag, begin.catchUp().maps(), begin.from(), bytesMax, replyTo);
+                case Purpose.Fetch fetch -> fetch.question().apply(tag);
+                case Purpose.None none -> throw new IllegalStateException("nobody asks");
+            };
+        }
+
         private Question again() {
             return new Question(partition, purpose, Math.min(2 * periods, PERIODS_MAX));
         }

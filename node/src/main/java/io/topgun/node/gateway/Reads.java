@@ -34,6 +34,7 @@ final class Reads {
 
     private final int readsMax;
     private final Pace pace;
+    private final Turns.Share share;
     private final Grid grid;
     private final Outbox outbox;
     private final Subscriptions subscriptions;
@@ -51,17 +52,19 @@ final class Reads {
     private SourceTable sources = SourceTable.NONE;
     private long nextTag;
     private int turn;
+    private boolean isAnswered;
     private boolean stopped;
 
     /** No questions. */
-    Reads(int readsMax, Pace pace, Grid grid, Outbox outbox, Subscriptions subscriptions, Answers.Address answers) {
+    Reads(int readsMax, Pace pace, Grid grid, Outbox outbox, Subscriptions subscriptions, Session.Ports ports) {
         this.readsMax = readsMax;
         this.pace = pace;
         this.grid = grid;
         this.outbox = outbox;
         this.subscriptions = subscriptions;
-        this.replies = answers.ref();
-        this.questions = new Questions(answers.firstTag());
+        this.replies = ports.answers().ref();
+        this.share = ports.reads();
+        this.questions = new Questions(ports.answers().firstTag());
     }
 
     /** A subscription begins; reading waits until the hub tells its changes. Returns the tag to ask the hub with. */
@@ -125,10 +128,7 @@ final class Reads {
 
     /** Whether an answer comes in a moment, as all questions under way are to replicas of this node. */
     boolean awaitAnswersOfThisNode() {
-        return questions.count() > 0
-                && questions.isEach(question -> sources.of(question.partition())
-                        .filter(source -> source.ref() == 0)
-                        .isPresent());
+        return areUnderWay() && questions.isEach(question -> sources.isHere(question.partition()));
     }
 
     /** A subscription ends: nothing more is asked for it, and what was asked is not passed on. */
@@ -164,6 +164,7 @@ final class Reads {
     /** The connection is closing: nothing more is asked. */
     void stop() {
         stopped = true;
+        share.close();
     }
 
     /** A replica has answered. */
@@ -172,7 +173,10 @@ final class Reads {
         Optional<Source> source = sources.of(reply.partition());
         if (asked.isPresent() && source.isPresent()) {
             int ref = source.get().ref();
-            pace.answered(reply.approximateBytes());
+            long bytes = reply.approximateBytes();
+            pace.answered(bytes);
+            share.spend(bytes);
+            isAnswered = true;
             switch (asked.get().purpose()) {
                 case Purpose.Behind behind -> onReadBehind(behind, reply, ref);
                 case Purpose.Begin begin -> onReadToBegin(begin.catchUp(), reply, ref);
@@ -273,11 +277,19 @@ final class Reads {
             };
             idle = hasAsked ? 0 : idle + 1;
         }
+        isAnswered &= areUnderWay();
+        share.expect(expectedBytes());
+    }
+
+    /** Answers from before a pause say nothing of these. */
+    private long expectedBytes() {
+        return stopped ? 0 : questions.count() * (isAnswered ? pace.answerBytes() : pace.chunkBytes());
     }
 
     private boolean mayRead() {
         int underWay = questions.count();
-        return underWay < readsMax && pace.mayAsk(underWay) && !outbox.isFull() && !stopped && !awaitProbe();
+        boolean hasPlace = underWay < readsMax && pace.mayAsk(underWay) && share.allowsMoreThan(expectedBytes());
+        return hasPlace && !outbox.isFull() && !stopped && !awaitProbe();
     }
 
     /** Whether enough is on its way. While too many FETCHes wait the socket is not read, so no answer to a probe would be. */
@@ -351,7 +363,8 @@ final class Reads {
         }
         Optional<SharedChunk> shared = grid.recent(source, partition, catchUp.maps(), from);
         shared.filter(one -> !catchUp.isUnchanged(one.chunk())).ifPresent(one -> {
-            outbox.add(CatchUp.toMessage(catchUp.subId(), one.chunk(), 0), one.block());
+            outbox.addShared(CatchUp.toMessage(catchUp.subId(), one.chunk(), 0), one.bytes());
+            share.spend(one.bytes());
             endTurnIfOver(catchUp, one.chunk());
         });
         return shared.isPresent();
@@ -380,21 +393,7 @@ final class Reads {
     }
 
     private void ask(Question question) {
-        long tag = questions.ask(question);
-        int partition = question.partition();
-        sources.of(partition).ifPresent(source -> grid.ask(source, partition, command(question.purpose(), tag)));
-    }
-
-    private PartitionReplica.Command command(Purpose purpose, long tag) {
-        return switch (purpose) {
-            case Purpose.Behind behind -> read(tag, behind.maps(), behind.from());
-            case Purpose.Begin begin -> read(tag, begin.catchUp().maps(), begin.from());
-            case Purpose.Fetch fetch -> fetch.question().apply(tag);
-            case Purpose.None none -> throw new IllegalStateException("nobody asks");
-        };
-    }
-
-    private PartitionReplica.Command read(long tag, Set<String> maps, Cursor from) {
-        return new PartitionReplica.Read(tag, maps, from, pace.chunkBytes(), replies);
+        PartitionReplica.Command command = question.command(questions.ask(question), pace.chunkBytes(), replies);
+        sources.of(question.partition()).ifPresent(source -> grid.ask(source, question.partition(), command));
     }
 }

@@ -73,11 +73,12 @@ final class Session {
         this.inFlight = new OpsInFlight(grid, ports.whenDone());
         this.pace = new Pace(settings.frameBytes(), settings.chunkBytes(), wallMs);
         this.outbox = new Outbox(pace::frameBytes, settings.outboxBytesMax(), metrics::overflowed);
-        this.reads = new Reads(settings.readsMax(), pace, grid, outbox, subscriptions, ports.answers());
+        this.reads = new Reads(settings.readsMax(), pace, grid, outbox, subscriptions, ports);
     }
 
-    /** Ways back into the session's thread. */
-    record Ports(Subscriber subscriber, Answers.Address answers, Consumer<OpsInFlight.Frame> whenDone) {}
+    /** Ways back into the session's thread, and its share of that for reads. */
+    record Ports(
+            Subscriber subscriber, Answers.Address answers, Consumer<OpsInFlight.Frame> whenDone, Turns.Share reads) {}
 
     boolean isGreeted() {
         return greeted;
@@ -122,6 +123,10 @@ final class Session {
 
     void onProbeAnswered(long number) {
         pace.arrived(number);
+        reads.readOn();
+    }
+
+    void onTurnToRead() {
         reads.readOn();
     }
 
@@ -374,6 +379,7 @@ final class Session {
 
     /** The connection is gone. */
     void onGone() {
+        reads.stop();
         settings.access().leave(granted);
         if (subscriptions.count() > 0) {
             grid.noInterest(subscriber, Set.copyOf(subscriptions.maps()));

@@ -7,11 +7,13 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Run;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** Counters over all sessions of this node. */
 final class SessionMetrics {
@@ -45,6 +47,21 @@ final class SessionMetrics {
         return Counter.builder("topgun.operations.acknowledged")
                 .description("Operations that were answered")
                 .tags("result", result, "level", level)
+                .register(registry);
+    }
+
+    /** Shows who waits on the event loops that there are, then. */
+    void watch(Collection<LoopTurns> loops) {
+        waiting("intake", loops, LoopTurns::intake);
+        waiting("reads", loops, LoopTurns::reads);
+    }
+
+    private void waiting(String name, Collection<LoopTurns> loops, Function<LoopTurns, Turns> kind) {
+        Gauge.builder(
+                        "topgun.waiting.sessions",
+                        () -> loops.stream().map(kind).mapToInt(Turns::waiting).sum())
+                .description("Connections that wait for a turn to send or to load much")
+                .tag("turn", name)
                 .register(registry);
     }
 

@@ -10,6 +10,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.util.concurrent.EventExecutor;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.SourceTable;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,11 +39,10 @@ import org.slf4j.LoggerFactory;
  * <p>A frame is made when the socket takes one, so that what gathered meanwhile goes in it.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails is told by the channel going down
-final class SyncConnection extends ChannelInboundHandlerAdapter implements Subscriber, OpenConnections.Connection {
+final class SyncConnection extends ChannelInboundHandlerAdapter
+        implements Subscriber, OpenConnections.Connection, Intake.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(SyncConnection.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
-    private static final long SIGN_EVERY_MS = 2_000;
-    private static final long NO_PIECE = Long.MIN_VALUE;
     /** However small: when a loop is behind, each of its connections has as many. */
     private static final int WAITING_FRAMES_MAX = 2_048;
 
@@ -50,15 +51,12 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
     private final News news;
     private @Nullable ChannelHandlerContext context;
     private @Nullable Session session;
+    private @Nullable Intake intake;
     private Answers.@Nullable Address answers;
     /** Until when it has to greet, and then until when its token is good. */
     private @Nullable Future<?> deadline;
 
     private Optional<byte[]> ping = Optional.empty();
-    /** Since when pieces of a message come of which its sender has had no sign. */
-    private long pieceMs = NO_PIECE;
-
-    private boolean hasReadWhole;
     private boolean pumpIsDue;
     private boolean awaitsAnswers;
     private boolean silent;
@@ -73,13 +71,8 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
             SessionMetrics metrics,
             OpenConnections open,
             Answers answers,
-            SessionFactory sessions) {}
-
-    /** Makes the session of a new connection. */
-    @FunctionalInterface
-    interface SessionFactory {
-        Session create(Session.Ports ports);
-    }
+            Function<EventExecutor, LoopTurns> turns,
+            Function<Session.Ports, Session> sessions) {}
 
     SyncConnection(Shared shared, Optional<String> whySentOn) {
         this.shared = shared;
@@ -91,6 +84,10 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         return Objects.requireNonNull(session);
     }
 
+    private Intake intake() {
+        return Objects.requireNonNull(intake);
+    }
+
     private ChannelHandlerContext context() {
         return Objects.requireNonNull(context);
     }
@@ -100,8 +97,11 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         context = added;
         shared.metrics().opened();
         answers = shared.answers().open(reply -> tell(session -> session.onRead(reply)));
+        LoopTurns turns = shared.turns().apply(added.executor());
+        intake = new Intake(turns.intake(), NodeClock::awakeMs, this);
+        Turns.Share reads = turns.reads().share(this::onTurnToRead);
         session = shared.sessions()
-                .create(new Session.Ports(this, answers, frame -> tell(session -> session.onOpsDone(frame))));
+                .apply(new Session.Ports(this, answers, frame -> tell(session -> session.onOpsDone(frame)), reads));
         shared.open().add(this);
         deadline = after(shared.settings().helloTimeout(), this::onHelloTimeout);
     }
@@ -113,20 +113,23 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         shared.metrics().closed();
         shared.open().remove(this);
         shared.answers().close(Objects.requireNonNull(answers));
+        intake().close();
         session().onGone();
     }
 
     private Future<?> after(Duration time, Runnable task) {
-        return context()
-                .executor()
-                .schedule(
-                        () -> {
-                            if (!gone) {
-                                task.run();
-                            }
-                        },
-                        time.toMillis(),
-                        TimeUnit.MILLISECONDS);
+        Runnable unlessGone = () -> {
+            if (!gone) {
+                task.run();
+            }
+        };
+        return context().executor().schedule(unlessGone, time.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** At once, as the next turn depends on what it asks. */
+    private void onTurnToRead() {
+        news.add(Session::onTurnToRead);
+        takeNews();
     }
 
     // ---- from other threads ----
@@ -161,8 +164,8 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
                 }
                 pump();
             }
-        } catch (RuntimeException e) {
-            exceptionCaught(context(), e); // or it would go on without the rest of them
+        } catch (RuntimeException | OutOfMemoryError e) {
+            exceptionCaught(context(), e); // or it would go on without the rest, or the frame that got no buffer
         }
     }
 
@@ -201,7 +204,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
     @Override
     public void channelRead(ChannelHandlerContext from, Object message) {
         silent = false;
-        hasReadWhole = true;
+        intake().onMessage();
         switch ((WebSocketFrames.Received) message) {
             case WebSocketFrames.Received.Message frame -> onFrame(frame.bytes());
             case WebSocketFrames.Received.Ping some -> ping = Optional.of(some.payload());
@@ -224,7 +227,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
         if (session().isGreeted() && !wasGreeted) {
             Objects.requireNonNull(deadline).cancel(false);
             session().goodUntil().ifPresent(this::closeAt);
-            context().pipeline().remove(StrangerLimit.class);
+            context().pipeline().replace(StrangerLimit.class, "intake", intake());
             whySentOn.ifPresent(why -> session().close(WebSocketFrames.TRY_AGAIN_LATER, why));
         }
     }
@@ -248,23 +251,18 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
 
     @Override
     public void channelReadComplete(ChannelHandlerContext from) {
-        if (hasReadWhole) {
-            pieceMs = NO_PIECE;
-        } else {
-            onPiece(NodeClock.awakeMs());
-        }
-        hasReadWhole = false;
         pump();
     }
 
-    /** Over a slow link a message may take longer than its sender waits for a sign of life. */
-    private void onPiece(long nowMs) {
-        if (pieceMs == NO_PIECE) {
-            pieceMs = nowMs;
-        } else if (nowMs - pieceMs >= SIGN_EVERY_MS) {
-            pieceMs = nowMs;
-            session().ping();
-        }
+    @Override
+    public void onWaitChanged() {
+        readOnIfMay();
+        pumpSoon();
+    }
+
+    @Override
+    public void onSignDue() {
+        tell(Session::ping);
     }
 
     @Override
@@ -340,7 +338,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
 
     private void readOnIfMay() {
         // Behind our close frame all is read and let go until the peer's.
-        boolean may = closeSent || session().acceptsInput();
+        boolean may = closeSent || (session().acceptsInput() && !intake().isWaiting());
         ChannelConfig config = context().channel().config();
         if (may && !config.isAutoRead()) {
             pumpSoon(); // what waited to be handed out is so now, and nobody says that it was all
@@ -386,6 +384,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter implements Subsc
 
     private void sendClose(Session.Closing closing) {
         closeSent = true;
+        intake().close();
         ChannelFuture written = write(WebSocketFrames.close(closing.code(), closing.text()));
         if (violated && written.channel() instanceof DuplexChannel socket) {
             // What comes behind a violation is not looked at, so its close frame is not seen either: it is told that

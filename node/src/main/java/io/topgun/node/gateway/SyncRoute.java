@@ -7,12 +7,14 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.concurrent.EventExecutor;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.protocol.Level;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,11 +64,14 @@ public final class SyncRoute {
         Session.Host host = new Session.Host(
                 Long.toHexString(self.storeId()), self.storeId(), self.incarnation(), () -> level, () -> nodes);
         SessionMetrics metrics = new SessionMetrics(registry);
+        Map<EventExecutor, LoopTurns> turns = new ConcurrentHashMap<>();
+        metrics.watch(turns.values());
         this.shared = new SyncConnection.Shared(
                 settings,
                 metrics,
                 open,
                 new Answers(system, "answers"),
+                loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded)),
                 ports -> new Session(settings, host, grid, clock::nowMs, metrics, ports));
         // A node that does not sync cannot say that two have done so.
         Level together = alone == Level.PERSISTED ? Level.REPLICATED : alone;

@@ -27,6 +27,11 @@ public final class SourceTable {
         return byPartition.get(partition);
     }
 
+    /** Whether a partition is read from a replica of this node. */
+    public boolean isHere(int partition) {
+        return of(partition).filter(source -> source.ref() == 0).isPresent();
+    }
+
     /** Whether every partition can be read. */
     public boolean isWhole() {
         return readable == Partitions.COUNT;

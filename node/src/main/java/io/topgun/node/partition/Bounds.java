@@ -8,6 +8,7 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,14 @@ final class Bounds {
             case CounterCell counter -> 16L + 16L * counter.shares().size();
         };
         return key.length() + values + 16;
+    }
+
+    static long approximateBytes(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += approximateBytes(entry.key(), entry.cell());
+        }
+        return bytes;
     }
 
     private static long bytes(FieldsCell fields) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
@@ -21,6 +20,7 @@ final class PartitionState {
     private final Slices slices;
     private final List<Dropped> dropped = new ArrayList<>();
     private final Logs logs = new Logs();
+    private final RecentChanges recent = new RecentChanges();
     private final CellCodec codec;
     private final SipHash sip;
     private long seq;
@@ -260,40 +260,16 @@ final class PartitionState {
      * @param bytesMax the cut comes with the first change at which this is passed; one change is never split
      */
     Changes changesSince(Set<String> maps, long fromSeq, int bytesMax) {
-        List<Rows> read = new ArrayList<>(maps.size());
-        maps.forEach(map -> rows(map).ifPresent(read::add));
-        return changesSince(read, fromSeq, bytesMax);
+        return recent.of(new RecentChanges.Span(fromSeq, seq, maps), bytesMax, () -> {
+            List<Rows> read = new ArrayList<>(maps.size());
+            maps.forEach(map -> rows(map).ifPresent(read::add));
+            return Changes.of(read, fromSeq, bytesMax, new Cursor(seq, droppedSeq));
+        });
     }
 
     /** The same of all maps. */
     Changes changesSince(long fromSeq, int bytesMax) {
-        return changesSince(slices.changedBehind(fromSeq), fromSeq, bytesMax);
-    }
-
-    private Changes changesSince(List<? extends Rows> read, long fromSeq, int bytesMax) {
-        PriorityQueue<Slice.Walk> walks = new PriorityQueue<>(Comparator.comparingLong(Slice.Walk::seq));
-        read.forEach(rows -> addRest(rows.changedBehind(fromSeq), walks));
-        List<Entry> entries = new ArrayList<>();
-        long bytes = 0;
-        long upTo = fromSeq;
-        while (!walks.isEmpty()) {
-            Slice.Walk oldest = walks.remove();
-            if (bytes > bytesMax && oldest.seq() > upTo) {
-                return new Changes(entries, new Cursor(upTo, droppedSeq), true);
-            }
-            upTo = oldest.seq();
-            Entry entry = oldest.next();
-            entries.add(entry);
-            bytes += Bounds.approximateBytes(entry.key(), entry.cell());
-            addRest(oldest, walks);
-        }
-        return new Changes(entries, new Cursor(seq, droppedSeq), false);
-    }
-
-    private static void addRest(Slice.Walk walk, PriorityQueue<Slice.Walk> walks) {
-        if (walk.hasNext()) {
-            walks.add(walk);
-        }
+        return Changes.of(slices.changedBehind(fromSeq), fromSeq, bytesMax, new Cursor(seq, droppedSeq));
     }
 
     /** As {@link Slices#digests}. */
@@ -373,9 +349,6 @@ final class PartitionState {
         }
         return state;
     }
-
-    /** A run of changes and where to read on behind it; {@code more} says that others follow. */
-    record Changes(List<Entry> entries, Cursor next, boolean more) {}
 
     /** The numbers of a state and the positions in siblings' logs, as a snapshot's header holds them. */
     record Mark(

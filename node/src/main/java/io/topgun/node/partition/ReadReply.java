@@ -22,11 +22,7 @@ public sealed interface ReadReply extends ClusterMessage {
             case Digests digests -> List.of();
             case Keys keys -> List.of();
         };
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += Bounds.approximateBytes(entry.key(), entry.cell());
-        }
-        return bytes;
+        return Bounds.approximateBytes(entries);
     }
 
     /** What changed, up to the cursor, from where to read on if there is more; pruned at the frontier, which is 0 if there is none. */

@@ -31,9 +31,8 @@ final class Reader {
     /** The changes behind a cursor if it is good, else the digests of the maps, which are then fetched one by one. */
     void read(PartitionReplica.Read read, Consumer<ReadReply> reply) {
         if (state.isGood(read.from(), read.maps())) {
-            PartitionState.Changes changes =
-                    state.changesSince(read.maps(), read.from().seq(), read.bytesMax());
-            if (repeatedBytes(changes.entries()) <= read.bytesMax() + REPEATED_BYTES_MAX) {
+            Changes changes = state.changesSince(read.maps(), read.from().seq(), read.bytesMax());
+            if (read.maps().size() == 1 || repeatedBytes(changes.entries()) <= read.bytesMax() + REPEATED_BYTES_MAX) {
                 reply.accept(new ReadReply.Chunk(
                         read.tag(),
                         partition,
@@ -50,7 +49,7 @@ final class Reader {
     }
 
     /** Who resumes a selection may have a position behind each chunk, so none may pass an entry that leaves meanwhile. */
-    private static Cursor next(PartitionReplica.Read read, PartitionState.Changes changes) {
+    private static Cursor next(PartitionReplica.Read read, Changes changes) {
         boolean isResuming = read.from().isKept() && read.maps().stream().anyMatch(Selection::isName);
         return isResuming ? Cursor.at(changes.next().seq()) : changes.next();
     }

@@ -1,16 +1,14 @@
 package io.topgun.node.partition;
 
 import io.topgun.protocol.BlockCodec;
-import java.util.List;
+import io.topgun.protocol.SharedEntries;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The last chunk behind a cursor, for everybody who reads the same maps from there: read once, and encoded once. */
 public final class SharedChunk {
     private final Set<String> maps;
     private final Cursor from;
     private final ReadReply.Chunk chunk;
-    private volatile byte @Nullable [] block;
 
     /** A chunk that nobody but the first has been told. */
     public SharedChunk(Set<String> maps, Cursor from, ReadReply.Chunk chunk) {
@@ -21,7 +19,7 @@ public final class SharedChunk {
                 chunk.partition(),
                 chunk.next(),
                 chunk.more(),
-                List.copyOf(chunk.entries()),
+                SharedEntries.of(chunk.entries()),
                 chunk.frontierMs());
     }
 
@@ -34,13 +32,8 @@ public final class SharedChunk {
         return chunk;
     }
 
-    /** Its cells, encoded; never to be changed. */
-    public byte[] block() {
-        byte[] encoded = block;
-        if (encoded == null) {
-            encoded = BlockCodec.toBytes(chunk.entries());
-            block = encoded;
-        }
-        return encoded;
+    /** Of its cells, encoded. */
+    public int bytes() {
+        return BlockCodec.toBytes(chunk.entries()).length;
     }
 }

@@ -118,7 +118,7 @@ final class Shipping {
         if (!state.isGood(from.cursor())) {
             return Optional.of(refusal(from, state, own));
         }
-        PartitionState.Changes changes = state.changesSince(from.seq(), laps.bytesMax(follow, state.seq()));
+        Changes changes = state.changesSince(from.seq(), laps.bytesMax(follow, state.seq()));
         if (!changes.more()) {
             laps.end(follow.who());
         }

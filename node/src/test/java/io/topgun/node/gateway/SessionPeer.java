@@ -46,6 +46,8 @@ final class SessionPeer {
     long delayMs;
     final List<Apply> submitted = new ArrayList<>();
     final Session session;
+    final ManualLoop loop = new ManualLoop(Integer.MAX_VALUE);
+    final Turns.Share share = loop.turns.share(() -> session().onTurnToRead());
     long nowMs = 1_000;
     SourceTable sources = table(OWN);
     /** The highest that the cluster reaches. */
@@ -104,7 +106,8 @@ final class SessionPeer {
                 new Session.Ports(
                         new Deaf(),
                         new Answers.Address(TestInbox.<ReadReply>create().getRef(), 0),
-                        frame -> this.session().onOpsDone(frame)));
+                        frame -> this.session().onOpsDone(frame),
+                        share));
         receive(Message.Hello.of("w", Optional.empty(), 0, "test"));
         pollAll();
     }

@@ -57,6 +57,9 @@ class SlowReaderLawsTest {
         /** The socket takes no more for now. */
         record Stall() implements Step {}
 
+        /** It has to wait for a turn to read, or gets one. */
+        record Turn(boolean isOver) implements Step {}
+
         /** The socket takes a frame. */
         record Poll() implements Step {}
 
@@ -158,6 +161,12 @@ class SlowReaderLawsTest {
                             copies.values().stream().map(copy -> copy.map).toList());
                 }
                 case Step.Stall stall -> peer.session.onSocketFull();
+                case Step.Turn turn
+                when turn.isOver() -> {
+                    peer.loop.isCrowded = true;
+                    peer.share.spend(Turns.TURN_BYTES);
+                }
+                case Step.Turn turn -> peer.loop.relieve();
                 case Step.Take take -> news.tell(peer.session);
                 case Step.Poll poll -> peer.poll().forEach(this::onMessage);
                 case Step.Answer answer -> {
@@ -253,7 +262,7 @@ class SlowReaderLawsTest {
         /** Everything comes to rest: all are told, answered and polled. */
         void settle() {
             isLoopBehind = false;
-            run(new Step.Take());
+            run(new Step.Turn(false));
             while (!untold.isEmpty()) {
                 run(new Step.Tell(2));
             }
@@ -283,6 +292,7 @@ class SlowReaderLawsTest {
                 Tuple.of(4, Arbitraries.integers().between(1, 12).map(Step.Tell::new)),
                 Tuple.of(1, Arbitraries.just(new Step.Take())),
                 Tuple.of(1, Arbitraries.just(new Step.Stall())),
+                Tuple.of(1, Arbitraries.integers().between(0, 3).map(one -> new Step.Turn(one == 1))),
                 Tuple.of(4, Arbitraries.just(new Step.Poll())),
                 Tuple.of(1, Arbitraries.just(new Step.Toggle())),
                 Tuple.of(4, answers));

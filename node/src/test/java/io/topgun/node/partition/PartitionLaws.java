@@ -88,7 +88,7 @@ final class PartitionLaws {
 
     private void readChunks(PartitionState state, Copy copy, Cursor from, int chunkBytes) {
         Cursor cursor = from;
-        PartitionState.Changes changes;
+        Changes changes;
         do {
             assertTrue(rules.isGood(state, cursor), "nothing happens between these chunks");
             changes = rules.changesSince(state, MAPS, cursor.seq(), chunkBytes);
@@ -115,7 +115,7 @@ final class PartitionLaws {
             if (!rules.isGood(run.state, cursor)) {
                 return; // it compares digests
             }
-            PartitionState.Changes changes = rules.changesSince(run.state, MAPS, cursor.seq(), chunkBytes);
+            Changes changes = rules.changesSince(run.state, MAPS, cursor.seq(), chunkBytes);
             copy.merge(changes.entries());
             cursor = changes.next();
             run.take(step);

@@ -53,27 +53,25 @@ class PartitionMutantsTest {
         });
         assertCaught("a chunk vouches for what is pruned behind it", this::whileItChanges, new PartitionRules() {
             @Override
-            PartitionState.Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
-                PartitionState.Changes real = super.changesSince(state, maps, fromSeq, bytesMax);
-                return new PartitionState.Changes(
-                        real.entries(), new Cursor(real.next().seq(), Long.MAX_VALUE), real.more());
+            Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
+                Changes real = super.changesSince(state, maps, fromSeq, bytesMax);
+                return new Changes(real.entries(), new Cursor(real.next().seq(), Long.MAX_VALUE), real.more());
             }
         });
         assertCaught("a chunk claims all there is", this::whileItChanges, new PartitionRules() {
             @Override
-            PartitionState.Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
-                PartitionState.Changes real = super.changesSince(state, maps, fromSeq, bytesMax);
-                return new PartitionState.Changes(
+            Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
+                Changes real = super.changesSince(state, maps, fromSeq, bytesMax);
+                return new Changes(
                         real.entries(), new Cursor(state.seq(), real.next().droppedSeq()), false);
             }
         });
         assertCaught("a chunk is cut inside a change", this::fromAnyGoodPosition, new PartitionRules() {
             @Override
-            PartitionState.Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
-                PartitionState.Changes real = super.changesSince(state, maps, fromSeq, bytesMax);
+            Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
+                Changes real = super.changesSince(state, maps, fromSeq, bytesMax);
                 List<Entry> entries = real.entries();
-                return new PartitionState.Changes(
-                        entries.subList(0, Math.min(2, entries.size())), real.next(), real.more());
+                return new Changes(entries.subList(0, Math.min(2, entries.size())), real.next(), real.more());
             }
         });
     }

@@ -14,7 +14,7 @@ class PartitionRules {
         return state.isGood(cursor);
     }
 
-    PartitionState.Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
+    Changes changesSince(PartitionState state, Set<String> maps, long fromSeq, int bytesMax) {
         return state.changesSince(maps, fromSeq, bytesMax);
     }
 }

@@ -272,11 +272,11 @@ class PartitionStateTest {
         state.apply(merged("m", "a", value(1, 1)));
         state.apply(merged(List.of(new Entry("m", "b", value(2, 1)), new Entry("n", "b", value(2, 2)))));
         state.apply(merged("m", "c", value(3, 1)));
-        PartitionState.Changes first = state.changesSince(Set.of("m", "n"), 1, 0);
+        Changes first = state.changesSince(Set.of("m", "n"), 1, 0);
         assertEquals(2, first.entries().size());
         assertEquals(2, first.next().seq());
         assertTrue(first.more());
-        PartitionState.Changes second = state.changesSince(Set.of("m", "n"), 2, 0);
+        Changes second = state.changesSince(Set.of("m", "n"), 2, 0);
         assertEquals(List.of(new Entry("m", "c", value(3, 1))), second.entries());
         assertFalse(second.more());
     }
@@ -286,7 +286,7 @@ class PartitionStateTest {
         for (int i = 1; i <= 1000; i++) {
             state.apply(merged("m", "k", value(i, i % 24)));
         }
-        PartitionState.Changes changes = state.changesSince(Set.of("m"), 0, 1 << 20);
+        Changes changes = state.changesSince(Set.of("m"), 0, 1 << 20);
         assertEquals(List.of(new Entry("m", "k", value(1000, 1000 % 24))), changes.entries());
         assertEquals(1000, changes.next().seq());
     }
@@ -294,9 +294,7 @@ class PartitionStateTest {
     @Test
     void shouldAnswerUpToTheLastChangeWhenNoneWasInTheMaps() {
         state.apply(merged("m", "k", value(1, 1)));
-        assertEquals(
-                new PartitionState.Changes(List.of(), new Cursor(1, 0), false),
-                state.changesSince(Set.of("other"), 0, 100));
+        assertEquals(new Changes(List.of(), new Cursor(1, 0), false), state.changesSince(Set.of("other"), 0, 100));
     }
 
     @Test

@@ -128,8 +128,8 @@ class RecentAnswersTest {
     @Test
     void shouldEncodeOnce() {
         told(MAPS, Cursor.at(4), 9, false, ENTRIES);
-        byte[] block = recent.find(MAPS, Cursor.at(4)).orElseThrow().block();
+        byte[] block = BlockCodec.toBytes(found(MAPS, Cursor.at(4)).orElseThrow());
         assertEquals(ENTRIES, BlockCodec.read(block));
-        assertSame(block, recent.find(MAPS, Cursor.at(4)).orElseThrow().block());
+        assertSame(block, BlockCodec.toBytes(found(MAPS, Cursor.at(4)).orElseThrow()));
     }
 }

@@ -190,7 +190,7 @@ class SnapshotCodecLawsTest {
     private static Map<Object, Long> changes(PartitionState state) {
         Map<Object, Long> changes = new HashMap<>();
         long position = 0;
-        PartitionState.Changes chunk;
+        Changes chunk;
         do {
             chunk = state.changesSince(MAPS, position, 0);
             for (Object entry : chunk.entries()) {

@@ -1,0 +1,177 @@
+package io.topgun.node.gateway;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Shares one kind of bulk work among the connections of an event loop, to which it is confined: round robin, and who has little to
+ * do does not wait, as with the sparse flows of RFC 8290.
+ *
+ * <p>A loop does all there is to do before it looks at its sockets again. So only a round's worth of turns is given each time, and none
+ * while the work of earlier ones piles up.
+ */
+final class Turns {
+    static final int TURN_BYTES = 64 << 10;
+    /** What a connection begins with, and again when its credit is {@link #SPARSE_MS} old: none is saved up. */
+    static final int SPARSE_BYTES = 16 << 10;
+
+    static final long SPARSE_MS = 1_000;
+    /** So often there is a turn whatever piles up: that may be the work of others, or hang. */
+    static final long CROWDED_TURN_MS = 100;
+
+    /** So often what is expected stops counting, until it changes: it may be asked of a node that hangs. */
+    static final long LAPSE_MS = 250;
+
+    private static final long CROWDED_LOOK_MS = 2;
+
+    private final int roundBytes;
+    private final BooleanSupplier isNodeCrowded;
+    private final LongSupplier clockMs;
+    private final ObjLongConsumer<Runnable> loop;
+    private final SequencedSet<Share> line = new LinkedHashSet<>();
+    private volatile int waiting;
+    private long givenBytes;
+    private long lastTurnMs;
+    private long allExpectedBytes;
+    private long lapsedMs;
+    private boolean isRoundDue;
+
+    /**
+     * Nobody waits.
+     *
+     * @param roundBytes given in a round, and expected at a time
+     * @param isNodeCrowded whether the work piles up elsewhere
+     * @param loop runs a task after so many milliseconds, and not before it has looked at its sockets
+     */
+    Turns(int roundBytes, BooleanSupplier isNodeCrowded, LongSupplier clockMs, ObjLongConsumer<Runnable> loop) {
+        this.roundBytes = roundBytes;
+        this.isNodeCrowded = isNodeCrowded;
+        this.clockMs = clockMs;
+        this.loop = loop;
+        this.lastTurnMs = clockMs.getAsLong();
+        this.lapsedMs = lastTurnMs;
+    }
+
+    /** For one more connection, which is told when it has waited and may go on. */
+    Share share(Runnable onTurn) {
+        return new Share(onTurn);
+    }
+
+    /** How many connections wait; for any thread. */
+    int waiting() {
+        return waiting;
+    }
+
+    private boolean isCrowded() {
+        return allExpectedBytes >= roundBytes || isNodeCrowded.getAsBoolean();
+    }
+
+    private boolean hasTurn() {
+        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() - lastTurnMs >= CROWDED_TURN_MS);
+    }
+
+    private void onLineChanged() {
+        waiting = line.size();
+        if (!isRoundDue && !line.isEmpty()) {
+            isRoundDue = true;
+            loop.accept(this::round, isCrowded() ? CROWDED_LOOK_MS : 0);
+        }
+    }
+
+    private void round() {
+        givenBytes = 0;
+        long nowMs = clockMs.getAsLong();
+        if (nowMs - lapsedMs >= LAPSE_MS) {
+            lapsedMs = nowMs;
+            allExpectedBytes = 0;
+        }
+        try {
+            while (!line.isEmpty() && hasTurn()) {
+                Share next = line.removeFirst();
+                next.takeTurn();
+                next.onTurn.run();
+            }
+        } finally {
+            isRoundDue = false;
+            onLineChanged();
+        }
+    }
+
+    /** What one connection may do before it waits. It pays afterwards, as only then the size is known. */
+    final class Share {
+        private final Runnable onTurn;
+        private long creditBytes = SPARSE_BYTES;
+        private long creditedMs = clockMs.getAsLong();
+        private long expectedBytes;
+        /** The last lapse before they were counted. */
+        private long countedBehindMs;
+
+        private boolean isClosed;
+
+        private Share(Runnable onTurn) {
+            this.onTurn = onTurn;
+        }
+
+        boolean isWaiting() {
+            return creditBytes <= 0 && !isClosed;
+        }
+
+        /** Whether more may be begun beside work of this size. Who is in nobody's way may run ahead of its credit. */
+        boolean allowsMoreThan(long bytes) {
+            return !isWaiting() && (bytes < creditBytes || (line.isEmpty() && !isCrowded()));
+        }
+
+        /** Work of this size, in all, is begun and not yet spent. */
+        void expect(long bytes) {
+            if (bytes != expectedBytes) {
+                allExpectedBytes += countedBehindMs == lapsedMs ? bytes - expectedBytes : bytes;
+                expectedBytes = bytes;
+                countedBehindMs = lapsedMs;
+            }
+        }
+
+        /** So much was done. */
+        void spend(long bytes) {
+            long nowMs = clockMs.getAsLong();
+            if (isClosed || isWaiting()) {
+                return;
+            }
+            if (nowMs - creditedMs >= SPARSE_MS) {
+                creditBytes = SPARSE_BYTES;
+                creditedMs = nowMs;
+            }
+            creditBytes -= bytes;
+            if (isWaiting()) {
+                lineUp();
+            }
+        }
+
+        private void lineUp() {
+            if (line.isEmpty() && hasTurn()) {
+                takeTurn();
+            } else {
+                line.add(this);
+                onLineChanged();
+            }
+        }
+
+        /** What it has overdrawn counts for this round: it is likely to do so again. */
+        private void takeTurn() {
+            givenBytes += TURN_BYTES - creditBytes;
+            creditBytes = TURN_BYTES;
+            creditedMs = clockMs.getAsLong();
+            lastTurnMs = creditedMs;
+        }
+
+        /** Its connection ends, and waits no more. */
+        void close() {
+            line.remove(this);
+            onLineChanged();
+            expect(0);
+            isClosed = true;
+        }
+    }
+}
