@@ -1,5 +1,6 @@
 package io.topgun.loadtests;
 
+import io.topgun.loadtests.backlogs.BacklogsScenario;
 import io.topgun.loadtests.bench.Bench;
 import io.topgun.loadtests.bench.MissingPeer;
 import io.topgun.loadtests.bench.Scenario;
@@ -87,6 +88,7 @@ public final class Main {
         scenarios.put("digest", Kind.ofServer(DigestScenario::create));
         scenarios.put("recover", Kind.ofServer(RecoverScenario::create));
         scenarios.put("users", Kind.ofServer(UsersScenario::create));
+        scenarios.put("backlogs", Kind.ofServer(BacklogsScenario::create));
         scenarios.put("large-entries", Kind.ofServer(entries -> LargeScenario.create()));
         scenarios.put("cold-sync", Kind.ofClient(ColdSyncScenario::create));
         scenarios.put("local", Kind.ofClient(entries -> LocalScenario.create()));

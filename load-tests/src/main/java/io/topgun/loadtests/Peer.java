@@ -1,11 +1,14 @@
 package io.topgun.loadtests;
 
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.WireClient;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +77,18 @@ public final class Peer implements AutoCloseable {
             throw new IOException(error.code() + ": " + error.text());
         }
         return message.orElseThrow(() -> new IOException("The connection is gone"));
+    }
+
+    /** Makes the connection's first subscription; returns what the maps have. */
+    public List<Entry> subscribe(List<String> maps) throws IOException, InterruptedException {
+        List<Entry> entries = new ArrayList<>();
+        send(new Message.Subscribe(0, maps, Map.of()));
+        for (Message message = receive(); !(message instanceof Message.Synced); message = receive()) {
+            if (message instanceof Message.Snapshot chunk) {
+                entries.addAll(chunk.entries());
+            }
+        }
+        return entries;
     }
 
     @Override

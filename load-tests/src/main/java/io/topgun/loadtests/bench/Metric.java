@@ -40,6 +40,16 @@ public enum Metric {
     HEAP_GROWTH("live heap growth MB", "%,.1f"),
     HEAP("live heap bytes each", "%,.0f"),
     RESIDENT_EACH("RSS bytes each", "%,.0f"),
+    /** Operations, as they were refused or taken at too low a level. */
+    SENT_AGAIN("sent again", "%,.0f"),
+    /** The longest that a client beside the load took to connect and write. */
+    WRITE_WAIT("write s", "%.2f"),
+    /** The same to get a small map. */
+    OPEN_WAIT("open s", "%.2f"),
+    /** The same to get a selection of it. */
+    SELECT_WAIT("select s", "%.2f"),
+    /** The same to get its digests, as who comes from another node does. */
+    COMPARE_WAIT("compare s", "%.2f"),
     ROUND_TRIPS("round trips", "%.1f");
 
     private final String title;

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -91,9 +90,8 @@ final class UsersContender implements Contender<Doing> {
         for (int user = coming; user < tasks.users(); user += MAPS_PER_CONNECTION) {
             staying.add(new Peer(first, "staying"));
             int end = Math.min(tasks.users(), user + MAPS_PER_CONNECTION);
-            subscribe(
-                    staying.getLast(),
-                    IntStream.range(user, end).mapToObj(Tasks::map).toList());
+            staying.getLast()
+                    .subscribe(IntStream.range(user, end).mapToObj(Tasks::map).toList());
         }
         return staying;
     }
@@ -120,23 +118,12 @@ final class UsersContender implements Contender<Doing> {
 
     private void open(URI sync, String name, int user) throws IOException, InterruptedException {
         try (Peer peer = new Peer(sync, "users")) {
-            List<Entry> got = subscribe(peer, List.of(name));
+            List<Entry> got = peer.subscribe(List.of(name));
             Set<Entry> expected = tasks.of(name, user);
             if (got.size() != expected.size() || !got.containsAll(expected)) {
                 throw new IllegalStateException(name + " has " + got + ", not " + expected);
             }
         }
-    }
-
-    private static List<Entry> subscribe(Peer peer, List<String> maps) throws IOException, InterruptedException {
-        List<Entry> entries = new ArrayList<>();
-        peer.send(new Message.Subscribe(0, maps, Map.of()));
-        for (Message message = peer.receive(); !(message instanceof Message.Synced); message = peer.receive()) {
-            if (message instanceof Message.Snapshot chunk) {
-                entries.addAll(chunk.entries());
-            }
-        }
-        return entries;
     }
 
     private void write(Peer peer, long id, int user) throws IOException, InterruptedException {
