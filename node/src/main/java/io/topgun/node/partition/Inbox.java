@@ -30,7 +30,7 @@ public final class Inbox {
     private final AtomicInteger queuedExchanges = new AtomicInteger();
     private final AtomicInteger queuedOps = new AtomicInteger();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final AtomicBoolean isAsked = new AtomicBoolean();
+    private final AtomicBoolean isSignalled = new AtomicBoolean();
     private final AtomicBoolean isWrittenTo = new AtomicBoolean();
     private final int opsMax;
     private final Consumer<Runnable> whenFree;
@@ -73,20 +73,28 @@ public final class Inbox {
             return;
         }
         exchanges.add(exchange);
-        if (isAsked.compareAndSet(false, true)) {
+        signalOnce();
+    }
+
+    /**
+     * A turn takes both kinds. With a signal for each, one more would be left behind every turn of a busy replica, and its other commands
+     * would wait for as many calls of the journal.
+     */
+    private void signalOnce() {
+        if (isSignalled.compareAndSet(false, true)) {
             signal.run();
         }
     }
 
     private void wake() {
         if (isWrittenTo.compareAndSet(false, true)) {
-            whenFree.accept(signal);
+            whenFree.accept(this::signalOnce);
         }
     }
 
-    /** Takes what siblings asked and shipped, in its order. */
+    /** Begins a turn: takes what siblings asked and shipped, in its order. */
     List<Replication.Exchange> exchanges() {
-        isAsked.set(false);
+        isSignalled.set(false);
         List<Replication.Exchange> taken = new ArrayList<>();
         for (Replication.Exchange one = exchanges.poll(); one != null; one = exchanges.poll()) {
             queuedExchanges.decrementAndGet();

@@ -37,6 +37,12 @@ class InboxTest {
                 list, Long.MAX_VALUE, new Submission(1, Level.PERSISTED, done -> refused.addAll(done.rejections())));
     }
 
+    /** As the replica does for each signal. */
+    private static List<Apply> turn(Inbox of, int opsMax) {
+        of.exchanges();
+        return of.drain(opsMax);
+    }
+
     private List<ErrorCode> refusals() {
         return refused.stream().map(Rejection::code).toList();
     }
@@ -55,7 +61,7 @@ class InboxTest {
         inbox.submit(apply(1));
         inbox.submit(apply(1));
         assertEquals(1, signals.get());
-        assertEquals(2, inbox.drain(100).size());
+        assertEquals(2, turn(inbox, 100).size());
         inbox.submit(apply(1));
         assertEquals(2, signals.get());
     }
@@ -64,10 +70,10 @@ class InboxTest {
     void shouldSignalAgainWhenADrainLeavesSome() {
         inbox.submit(apply(3));
         inbox.submit(apply(3));
-        assertEquals(1, inbox.drain(2).size());
+        assertEquals(1, turn(inbox, 2).size());
         assertEquals(2, signals.get());
-        assertEquals(1, inbox.drain(2).size());
-        assertEquals(List.of(), inbox.drain(2));
+        assertEquals(1, turn(inbox, 2).size());
+        assertEquals(List.of(), turn(inbox, 2));
     }
 
     @Test
@@ -82,10 +88,20 @@ class InboxTest {
         assertEquals(1, signals.get());
         assertEquals(List.of(FOLLOW, FOLLOW), held.exchanges());
         assertEquals(2, held.drain(100).size(), "what is there is taken with it");
-        held.exchange(FOLLOW);
+        held.submit(apply(1));
+        assertEquals(1, signals.get());
+        waiting.getLast().run();
         assertEquals(2, signals.get());
-        waiting.forEach(Runnable::run);
-        assertEquals(3, signals.get());
+    }
+
+    @Test
+    void shouldHaveOneSignalWaitHoweverLongClientsAndSiblingsKeepItBusy() {
+        for (int turns = 0; turns < 10; turns++) {
+            inbox.submit(apply(1));
+            inbox.exchange(FOLLOW);
+            assertEquals(1, signals.get() - turns);
+            assertEquals(1, turn(inbox, 100).size());
+        }
     }
 
     @Test
@@ -167,7 +183,7 @@ class InboxTest {
                 threads.execute(() -> {
                     while (drained.get() < closeAfter) {
                         woken.acquireUninterruptibly();
-                        for (Apply apply : shared.drain(7)) {
+                        for (Apply apply : turn(shared, 7)) {
                             drained.incrementAndGet();
                             apply.submission().completed(List.of(), Level.PERSISTED);
                         }
