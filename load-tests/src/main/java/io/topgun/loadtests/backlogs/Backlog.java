@@ -22,6 +22,7 @@ final class Backlog {
 
     private final Map<Long, Op> kept = new LinkedHashMap<>();
     private final Level level;
+    private String why = "none was refused";
 
     Backlog(List<Op> ops, Level level) {
         ops.forEach(op -> kept.put(op.id(), op));
@@ -40,7 +41,7 @@ final class Backlog {
             again += kept.size();
             Thread.sleep(PAUSE);
         }
-        throw new IOException(kept.size() + " operations do not reach " + level);
+        throw new IOException(kept.size() + " operations do not reach " + level + ": " + why);
     }
 
     private void send(Peer peer) {
@@ -54,6 +55,7 @@ final class Backlog {
     private void awaitAnswers(Peer peer) throws IOException, InterruptedException {
         for (long open = kept.size(); open > 0; ) {
             if (peer.receive() instanceof Message.Ack ack) {
+                ack.rejections().stream().findFirst().ifPresent(one -> why = one.toString());
                 open -= ack.rejections().size()
                         + ack.runs().stream().mapToLong(Run::count).sum();
                 if (ack.level().compareTo(level) >= 0) {

@@ -66,7 +66,9 @@ final class BacklogsContender implements Contender<Crowd> {
                 peers.add(peer);
                 deliveries.add(() -> backlog.deliver(peer));
             }
-            return measure(deliveries, threads);
+            Sample sample = measure(deliveries, threads);
+            prove(); // the next turn writes over it, and is not to meet a node that is still behind
+            return sample;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         } finally {
@@ -116,7 +118,7 @@ final class BacklogsContender implements Contender<Crowd> {
                 }
             }
         }
-        return "each node has the last write of each key, and nothing else; whoever opened got as many entries as there are";
+        return "behind each turn each node had the last write of each key, and nothing else; whoever opened got as many entries as there are";
     }
 
     private boolean has(URI node, Rows map) throws IOException, InterruptedException {

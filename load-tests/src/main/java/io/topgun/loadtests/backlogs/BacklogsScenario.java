@@ -23,7 +23,8 @@ public final class BacklogsScenario {
                 "backlogs",
                 "each client delivers " + Backlog.OPS + " operations to the first node, and again what is refused or"
                         + " taken at a lower level; a turn lasts until all have. Meanwhile others write a small value"
-                        + " there, or connect and open a small map; their longest waits count",
+                        + " there, or connect and open a small map; their longest waits count, with a second before each new try."
+                        + " CPU time ends with the last acknowledgement",
                 List.of(new Crowd(Math.ceilDiv(ops, Backlog.OPS))),
                 List.of(
                         new Entrant<>(Entrant.OURS, "three nodes, REPLICATED", dir -> new BacklogsContender(dir, 3)),
