@@ -11,7 +11,7 @@ import io.topgun.protocol.Selection;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.NoSuchElementException;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -19,6 +19,14 @@ import java.util.Set;
 final class CatchUp {
     /** What it is told while others wait: a small map is whole after few turns. */
     private static final int TURN_BYTES = 32 << 10;
+
+    /** Few at first, as replicas may decline them all, and so many more for each that is answered. */
+    private static final int PEEKS_FIRST = 32;
+
+    private static final int PEEKS_PER_ANSWER = 8;
+    private static final int PEEK_BYTES_MIN = 768;
+    /** Each is named in the question, and may have a message of digests in the answer. */
+    private static final int PEEK_BYTES_PER_MAP = 256;
 
     private final long subId;
     private final Set<String> maps;
@@ -31,6 +39,8 @@ final class CatchUp {
     /** Partitions of which the client may not be any more where it said. */
     private final BitSet forgotten = new BitSet(Partitions.COUNT);
 
+    private final long peekBytesMin;
+    private int peeksLeft = PEEKS_FIRST;
     private long turnBytes;
     private int next;
     private int left = Partitions.COUNT;
@@ -46,6 +56,10 @@ final class CatchUp {
         this.maps = Set.copyOf(maps);
         this.positions = positions;
         this.withoutPosition = mayHaveCells ? Cursor.NOWHERE : Cursor.START;
+        this.peekBytesMin = PEEK_BYTES_MIN
+                + maps.stream()
+                        .mapToLong(map -> PEEK_BYTES_PER_MAP + map.length())
+                        .sum();
     }
 
     long subId() {
@@ -56,12 +70,38 @@ final class CatchUp {
         return maps;
     }
 
-    /** The next partition to read, once. */
-    OptionalInt next() {
+    /** Whether a partition is left that was not begun. */
+    boolean hasNext() {
         while (compared.get(next) || done.get(next)) {
             next++;
         }
-        return next < Partitions.COUNT ? OptionalInt.of(next++) : OptionalInt.empty();
+        return next < Partitions.COUNT;
+    }
+
+    /** The next partition to read, once. */
+    int next() {
+        if (!hasNext()) {
+            throw new NoSuchElementException("all partitions are begun");
+        }
+        return next++;
+    }
+
+    boolean mayPeek() {
+        return peeksLeft > 0;
+    }
+
+    long peekBytesMin() {
+        return peekBytesMin;
+    }
+
+    void onPeekAsked() {
+        peeksLeft--;
+    }
+
+    /** A partition has told the last that it has. */
+    void onAnswered(int partition, boolean isToPeek) {
+        peeksLeft += isToPeek ? PEEKS_PER_ANSWER : 0;
+        done(partition);
     }
 
     /** From where a partition is read, by what the client has of it. */

@@ -36,8 +36,12 @@ final class Questions {
         /** What a slow socket made us let go, or another source brings; the client stands at the change {@code clientSeq}. */
         record Behind(Set<String> maps, Cursor from, long clientSeq) implements Purpose {}
 
-        /** A subscription catches up. */
-        record Begin(CatchUp catchUp, Cursor from) implements Purpose {}
+        /** A subscription catches up; by a peek of so many bytes, unless that is 0. */
+        record Begin(CatchUp catchUp, Cursor from, int peekBytes) implements Purpose {
+            boolean isPeek() {
+                return peekBytes > 0;
+            }
+        }
 
         /** A FETCH or PICK: how many prefixes it has, and how it is asked with a tag. */
         record Fetch(long subId, int prefixes, LongFunction<PartitionReplica.Command> question) implements Purpose {
@@ -112,6 +116,9 @@ final class Questions {
             return switch (purpose) {
                 case Purpose.Behind behind ->
                     new PartitionReplica.Read(tag, behind.maps(), behind.from(), bytesMax, replyTo);
+                case Purpose.Begin peek
+                when peek.isPeek() ->
+                    new PartitionReplica.Read(tag, peek.catchUp().maps(), peek.from(), peek.peekBytes(), true, replyTo);
                 case Purpose.Begin begin ->
                     new PartitionReplica.Read(tag, begin.catchUp().maps(), begin.from(), bytesMax, replyTo);
                 case Purpose.Fetch fetch -> fetch.question().apply(tag);
@@ -125,21 +132,25 @@ final class Questions {
     }
 
     private static final class Asked {
+        private final int peekBytes;
         private Question question;
         private int digests;
         private int age;
 
         private Asked(Question question) {
             this.question = question;
+            this.peekBytes = question.purpose() instanceof Purpose.Begin begin ? begin.peekBytes() : 0;
         }
     }
 
-    private final Map<Long, Asked> underWay = new HashMap<>();
+    private Map<Long, Asked> underWay = new HashMap<>();
     /** For the rest of partitions that are read; they are asked when the socket has taken what came. */
     private final Queue<Question> held = new ArrayDeque<>(0);
 
     private final long firstTag;
     private int asked;
+    private int peeks;
+    private long peekBytes;
 
     /** Nothing is asked; the tags begin with this one. */
     Questions(long firstTag) {
@@ -150,10 +161,31 @@ final class Questions {
         return underWay.size();
     }
 
+    /** How many of them are peeks. */
+    int peeks() {
+        return peeks;
+    }
+
+    /** What the answers to these have at most. */
+    long peekBytes() {
+        return peekBytes;
+    }
+
+    int heldCount() {
+        return held.size();
+    }
+
+    private void countPeek(Asked one, int sign) {
+        peeks += one.peekBytes > 0 ? sign : 0;
+        peekBytes += (long) sign * one.peekBytes;
+    }
+
     /** Notes that something is asked; returns its tag. */
     long ask(Question question) {
         long tag = firstTag | Integer.toUnsignedLong(asked++); // the upper half says whose it is
-        underWay.put(tag, new Asked(question));
+        Asked one = new Asked(question);
+        underWay.put(tag, one);
+        countPeek(one, 1);
         return tag;
     }
 
@@ -203,8 +235,11 @@ final class Questions {
     boolean isDone(ReadReply reply, int digestsMax) {
         Asked asked = underWay.get(reply.tag());
         boolean done = !(reply instanceof ReadReply.Digests) || asked == null || ++asked.digests >= digestsMax;
-        if (done) {
+        if (done && asked != null) {
             underWay.remove(reply.tag());
+            countPeek(asked, -1);
+            underWay =
+                    underWay.isEmpty() ? new HashMap<>() : underWay; // an idle connection keeps no table for hundreds
         }
         return done;
     }
@@ -244,6 +279,7 @@ final class Questions {
 
     /**
      * Gives up what has had no answer in its whole periods, of which one ends with each call; returns it as it is to be asked again.
+     * Peeks are held as reads instead, or hundreds would go again and again to replicas that hang.
      *
      * @param delayMs how long the answers of a partition wait for their link, which does not count
      */
@@ -251,7 +287,15 @@ final class Questions {
         List<Question> old = giveUp(asked -> asked.age
                 >= asked.question.periods() + delayMs.applyAsLong(asked.question.partition()) / PERIOD.toMillis());
         underWay.values().forEach(asked -> asked.age++);
-        return old.stream().map(Question::again).toList();
+        List<Question> again = new ArrayList<>();
+        for (Question question : old) {
+            if (question.purpose() instanceof Purpose.Begin peek && peek.isPeek()) {
+                hold(new Question(question.partition(), new Purpose.Begin(peek.catchUp(), peek.from(), 0)).again());
+            } else {
+                again.add(question.again());
+            }
+        }
+        return again;
     }
 
     private List<Question> giveUp(Predicate<Asked> which) {
@@ -261,6 +305,7 @@ final class Questions {
             Map.Entry<Long, Asked> one = all.next();
             if (which.test(one.getValue())) {
                 givenUp.add(Map.entry(one.getKey(), one.getValue().question));
+                countPeek(one.getValue(), -1);
                 all.remove();
             }
         }

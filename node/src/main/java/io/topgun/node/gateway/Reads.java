@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -26,15 +25,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * What one connection has to ask the replicas: subscriptions that catch up, FETCHes, what its slow socket made us let go, and what other
  * sources bring.
  *
- * <p>So many questions at a time as the settings say, and none while enough answers wait for the socket or are on their way. Each of
+ * <p>So many questions at a time as the {@link ReadWindow} has, and none while enough answers wait for the socket or are on their way. Each of
  * these kinds may be more than a link carries, so they take turns, and so do subscriptions.
  */
 final class Reads {
     private static final int KINDS = 4;
 
-    private final int readsMax;
     private final Pace pace;
-    private final Turns.Share share;
+    private final ReadWindow window;
     private final Grid grid;
     private final Outbox outbox;
     private final Subscriptions subscriptions;
@@ -52,19 +50,16 @@ final class Reads {
     private SourceTable sources = SourceTable.NONE;
     private long nextTag;
     private int turn;
-    private boolean isAnswered;
-    private boolean stopped;
 
     /** No questions. */
     Reads(int readsMax, Pace pace, Grid grid, Outbox outbox, Subscriptions subscriptions, Session.Ports ports) {
-        this.readsMax = readsMax;
         this.pace = pace;
         this.grid = grid;
         this.outbox = outbox;
         this.subscriptions = subscriptions;
         this.replies = ports.answers().ref();
-        this.share = ports.reads();
         this.questions = new Questions(ports.answers().firstTag());
+        this.window = new ReadWindow(readsMax, pace, ports.reads(), questions);
     }
 
     /** A subscription begins; reading waits until the hub tells its changes. Returns the tag to ask the hub with. */
@@ -114,7 +109,7 @@ final class Reads {
     void askAgain() {
         for (Question question :
                 questions.giveUpOld(p -> sources.of(p).map(grid::delayMs).orElse(0L))) {
-            if (!stopped && !(question.purpose() instanceof Purpose.None)) {
+            if (!window.isClosed() && !(question.purpose() instanceof Purpose.None)) {
                 ask(question);
             }
         }
@@ -163,8 +158,7 @@ final class Reads {
 
     /** The connection is closing: nothing more is asked. */
     void stop() {
-        stopped = true;
-        share.close();
+        window.close();
     }
 
     /** A replica has answered. */
@@ -173,13 +167,10 @@ final class Reads {
         Optional<Source> source = sources.of(reply.partition());
         if (asked.isPresent() && source.isPresent()) {
             int ref = source.get().ref();
-            long bytes = reply.approximateBytes();
-            pace.answered(bytes);
-            share.spend(bytes);
-            isAnswered = true;
+            window.answered(reply);
             switch (asked.get().purpose()) {
                 case Purpose.Behind behind -> onReadBehind(behind, reply, ref);
-                case Purpose.Begin begin -> onReadToBegin(begin.catchUp(), reply, ref);
+                case Purpose.Begin begin -> onReadToBegin(begin, reply, ref);
                 // The digests were lost, and this names no store: it is asked again behind them.
                 case Purpose.Fetch early when unannounced.get(reply.partition()) -> {}
                 case Purpose.Fetch fetch -> {
@@ -247,13 +238,14 @@ final class Reads {
         }
     }
 
-    private void onReadToBegin(CatchUp catchUp, ReadReply reply, int ref) {
+    private void onReadToBegin(Purpose.Begin begin, ReadReply reply, int ref) {
+        CatchUp catchUp = begin.catchUp();
         tell(catchUp, reply, ref);
         boolean done = questions.isDone(reply, catchUp.maps().size());
         if (reply instanceof ReadReply.Chunk chunk && chunk.more()) {
-            questions.hold(new Question(chunk.partition(), new Purpose.Begin(catchUp, chunk.next())));
+            questions.hold(new Question(chunk.partition(), new Purpose.Begin(catchUp, chunk.next(), 0)));
         } else if (done) {
-            catchUp.done(reply.partition());
+            catchUp.onAnswered(reply.partition(), begin.isPeek());
             endIfDone(catchUp);
         }
     }
@@ -277,19 +269,18 @@ final class Reads {
             };
             idle = hasAsked ? 0 : idle + 1;
         }
-        isAnswered &= areUnderWay();
-        share.expect(expectedBytes());
-    }
-
-    /** Answers from before a pause say nothing of these. */
-    private long expectedBytes() {
-        return stopped ? 0 : questions.count() * (isAnswered ? pace.answerBytes() : pace.chunkBytes());
+        if (!catchingUp.isEmpty() && window.mayPeek() && !outbox.isBehind()) { // which would wait for each
+            List.copyOf(catchingUp.values()).forEach(this::peek);
+        }
+        window.asked();
     }
 
     private boolean mayRead() {
-        int underWay = questions.count();
-        boolean hasPlace = underWay < readsMax && pace.mayAsk(underWay) && share.allowsMoreThan(expectedBytes());
-        return hasPlace && !outbox.isFull() && !stopped && !awaitProbe();
+        return window.mayAsk() && hasRoom();
+    }
+
+    private boolean hasRoom() {
+        return !outbox.isFull() && !awaitProbe();
     }
 
     /** Whether enough is on its way. While too many FETCHes wait the socket is not read, so no answer to a probe would be. */
@@ -328,18 +319,27 @@ final class Reads {
     private boolean readOn(CatchUp catchUp) {
         Optional<Question> next = questions.takeHeld(held -> held.isOf(catchUp.subId()));
         while (next.isEmpty() && mayRead()) {
-            OptionalInt partition = catchUp.next();
-            if (partition.isEmpty()) {
+            if (!catchUp.hasNext()) {
                 return false;
             }
-            next = begin(catchUp, partition.getAsInt());
+            next = beginNext(catchUp, 0);
         }
         next.ifPresent(this::ask);
         return true;
     }
 
-    /** Returns the question that it takes, if any. */
-    private Optional<Question> begin(CatchUp catchUp, int partition) {
+    private void peek(CatchUp catchUp) {
+        while (window.mayPeek(catchUp) && hasRoom() && catchUp.hasNext()) {
+            beginNext(catchUp, (int) window.peekBytes(catchUp)).ifPresent(peek -> {
+                catchUp.onPeekAsked();
+                ask(peek);
+            });
+        }
+    }
+
+    /** Returns the question that the next partition takes, if any. */
+    private Optional<Question> beginNext(CatchUp catchUp, int peekBytes) {
+        int partition = catchUp.next();
         Optional<Source> source = sources.of(partition);
         if (source.isEmpty()) {
             catchUp.compare(partition); // when there is one
@@ -351,7 +351,7 @@ final class Reads {
             endIfDone(catchUp);
             return Optional.empty();
         }
-        return Optional.of(new Question(partition, new Purpose.Begin(catchUp, from)));
+        return Optional.of(new Question(partition, new Purpose.Begin(catchUp, from, peekBytes)));
     }
 
     /** Answers without a question where the replica has nothing of the maps, or has just told others; returns whether it has. */
@@ -364,14 +364,14 @@ final class Reads {
         Optional<SharedChunk> shared = grid.recent(source, partition, catchUp.maps(), from);
         shared.filter(one -> !catchUp.isUnchanged(one.chunk())).ifPresent(one -> {
             outbox.addShared(CatchUp.toMessage(catchUp.subId(), one.chunk(), 0), one.bytes());
-            share.spend(one.bytes());
+            window.found(one.bytes());
             endTurnIfOver(catchUp, one.chunk());
         });
         return shared.isPresent();
     }
 
     private void tell(CatchUp catchUp, ReadReply reply, int ref) {
-        if (!catchUp.isUnchanged(reply)) {
+        if (!reply.isDeclined() && !catchUp.isUnchanged(reply)) {
             outbox.add(CatchUp.toMessage(catchUp.subId(), reply, ref));
             endTurnIfOver(catchUp, reply);
         }

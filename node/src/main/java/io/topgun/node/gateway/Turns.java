@@ -124,6 +124,11 @@ final class Turns {
             return !isWaiting() && (bytes < creditBytes || (line.isEmpty() && !isCrowded()));
         }
 
+        /** Whether work may be begun early that could as well wait: it is not to make the loop crowded. */
+        boolean hasRoomToSpare() {
+            return line.isEmpty() && !isCrowded() && allExpectedBytes < roundBytes / 2;
+        }
+
         /** Work of this size, in all, is begun and not yet spent. */
         void expect(long bytes) {
             if (bytes != expectedBytes) {

@@ -66,10 +66,16 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
 
     /**
      * What changed in some maps behind a cursor, which the replica judges; answered by {@link ReadReply.Chunk}, or by {@link
-     * ReadReply.Digests} of each map where the cursor is not good.
+     * ReadReply.Digests} of each map where the cursor is not good. A peek is {@link ReadReply#declined} unless
+     * all of it is within {@code bytesMax} and soon found.
      */
-    public record Read(long tag, Set<String> maps, Cursor from, int bytesMax, ActorRef<ReadReply> replyTo)
-            implements Command {}
+    public record Read(
+            long tag, Set<String> maps, Cursor from, int bytesMax, boolean isPeek, ActorRef<ReadReply> replyTo)
+            implements Command {
+        public Read(long tag, Set<String> maps, Cursor from, int bytesMax, ActorRef<ReadReply> replyTo) {
+            this(tag, maps, from, bytesMax, false, replyTo);
+        }
+    }
 
     /**
      * The digests of the maps; answered by {@link Roots}.

@@ -13,6 +13,16 @@ public sealed interface ReadReply extends ClusterMessage {
     /** The partition that answers. */
     int partition();
 
+    /** The answer to a peek that would take too much: nothing, and all is to be read from where it began. */
+    static ReadReply declined(PartitionReplica.Read peek, int partition) {
+        return new Chunk(peek.tag(), partition, peek.from(), true, List.of(), 0);
+    }
+
+    /** Whether it is {@link #declined}. */
+    default boolean isDeclined() {
+        return this instanceof Chunk chunk && chunk.more() && chunk.entries().isEmpty();
+    }
+
     /** Size of its entries on the wire, about. */
     default long approximateBytes() {
         List<Entry> entries = switch (this) {

@@ -20,6 +20,9 @@ final class Reader {
     /** Beyond the size of a chunk, of what comes again under the names of selections: a change is not split, and is in each that has its entry. */
     private static final long REPEATED_BYTES_MAX = 256 << 10;
 
+    /** Of the entries that a peek may look through: one client has hundreds under way, and writes wait behind them. */
+    private static final long PEEKED_HEAP_BYTES_MAX = 1 << 20;
+
     private final int partition;
     private final PartitionState state;
 
@@ -30,6 +33,27 @@ final class Reader {
 
     /** The changes behind a cursor if it is good, else the digests of the maps, which are then fetched one by one. */
     void read(PartitionReplica.Read read, Consumer<ReadReply> reply) {
+        if (!read.isPeek()) {
+            answer(read, reply);
+        } else if (searchedHeapBytes(read) > PEEKED_HEAP_BYTES_MAX) {
+            reply.accept(ReadReply.declined(read, partition));
+        } else {
+            answer(
+                    read,
+                    one -> reply.accept(
+                            one.approximateBytes() > read.bytesMax() ? ReadReply.declined(read, partition) : one));
+        }
+    }
+
+    /** The changes of a map are found at once; a selection or a digest may take all its entries. */
+    private long searchedHeapBytes(PartitionReplica.Read read) {
+        return read.maps().stream()
+                .filter(name -> Selection.isName(name) || !state.isGood(read.from()))
+                .mapToLong(name -> state.heapBytes(Selection.mapOf(name)))
+                .sum();
+    }
+
+    private void answer(PartitionReplica.Read read, Consumer<ReadReply> reply) {
         if (state.isGood(read.from(), read.maps())) {
             Changes changes = state.changesSince(read.maps(), read.from().seq(), read.bytesMax());
             if (read.maps().size() == 1 || repeatedBytes(changes.entries()) <= read.bytesMax() + REPEATED_BYTES_MAX) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -15,11 +14,11 @@ class CatchUpTest {
     void shouldReadEveryPartitionOnce() {
         CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), false);
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
-            assertEquals(OptionalInt.of(partition), catchUp.next());
+            assertEquals(partition, catchUp.next());
             assertFalse(catchUp.isDone());
             catchUp.done(partition);
         }
-        assertEquals(OptionalInt.empty(), catchUp.next());
+        assertFalse(catchUp.hasNext());
         assertTrue(catchUp.isDone());
     }
 
@@ -27,9 +26,9 @@ class CatchUpTest {
     void shouldLeaveAPartitionThatIsComparedToTheComparison() {
         CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), false);
         catchUp.onCompared(0);
-        assertEquals(OptionalInt.of(0), catchUp.next(), "the comparison began before this subscription");
+        assertEquals(0, catchUp.next(), "the comparison began before this subscription");
         catchUp.compare(1);
-        assertEquals(OptionalInt.of(2), catchUp.next());
+        assertEquals(2, catchUp.next());
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             if (partition != 1) {
                 catchUp.done(partition);

@@ -86,12 +86,21 @@ final class SessionPeer {
     }
 
     SessionPeer(int frameBytes, int outboxBytesMax, int readsMax, Level level) {
+        this(frameBytes, outboxBytesMax, readsMax, 100, level);
+    }
+
+    /** The chunks of the others are too small for a peek. */
+    static SessionPeer peeking(int frameBytes, int outboxBytesMax, int readsMax, int chunkBytes) {
+        return new SessionPeer(frameBytes, outboxBytesMax, readsMax, chunkBytes, Level.REPLICATED);
+    }
+
+    private SessionPeer(int frameBytes, int outboxBytesMax, int readsMax, int chunkBytes, Level level) {
         this.level = level;
         SessionSettings settings = new SessionSettings(
                 Limits.defaults(),
                 Access.of(List.of(), ConfigFactory.parseResources("topgun.conf").getConfig("topgun.auth.jwt")),
                 frameBytes,
-                100,
+                chunkBytes,
                 outboxBytesMax,
                 100,
                 readsMax,

@@ -53,7 +53,8 @@ class SessionResumeTest {
         for (; !peer.asked.isEmpty() && chunks < 1_000; chunks++) {
             SessionPeer.Asked asked = peer.asked.removeFirst();
             long tag = ((PartitionReplica.Read) asked.question()).tag();
-            peer.session.onRead(new ReadReply.Chunk(tag, asked.partition(), Cursor.at(chunks), true, List.of(), 0));
+            peer.session.onRead(new ReadReply.Chunk(
+                    tag, asked.partition(), Cursor.at(chunks), true, List.of(Changes.entry("m", "k", 1)), 0));
         }
         assertEquals(19, chunks, "a full outbox, and the three that were on their way then");
         assertEquals(chunks, peer.pollAll().size());

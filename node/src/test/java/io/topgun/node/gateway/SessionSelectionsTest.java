@@ -24,7 +24,7 @@ class SessionSelectionsTest {
     private static final String NEW = "jobs?{\"state\":\"new\"}";
     private static final String RUNNING = "jobs?{\"state\":\"running\"}";
 
-    private final SessionPeer peer = new SessionPeer(1_000, 1_000, 4);
+    private final SessionPeer peer = SessionPeer.peeking(1_000, 1_000, 4, 8 << 10);
     private final List<Long> waitingForHub = new ArrayList<>();
 
     @BeforeEach

@@ -81,11 +81,11 @@ class SourceSwitchLawsTest {
     }
 
     private static final class World {
-        private final SessionPeer peer = new SessionPeer(150, 400, 8);
+        private final SessionPeer peer;
         private final Log[][] logs = new Log[PARTITIONS][REPLICAS];
         private final int[] sources = new int[PARTITIONS];
         private final Queue<Told> untold = new ArrayDeque<>();
-        private final ProtocolClient client = new ProtocolClient(peer, "m", PARTITIONS, this::keysUpTo);
+        private final ProtocolClient client;
         private long epoch = 1;
         private int nextKey;
         private boolean isInterested;
@@ -94,7 +94,9 @@ class SourceSwitchLawsTest {
          * The replica that is read first has so many keys in each partition; the client was there at so many of them, and perhaps others
          * who read all that is new at any time.
          */
-        World(int had, int left, boolean othersReadTheSame) {
+        World(int had, int left, boolean othersReadTheSame, int readsMax) {
+            peer = SessionPeer.peeking(150, 400, readsMax, 8 << 10);
+            client = new ProtocolClient(peer, "m", PARTITIONS, this::keysUpTo);
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 for (int replica = 0; replica < REPLICAS; replica++) {
                     logs[partition][replica] = new Log();
@@ -222,6 +224,9 @@ class SourceSwitchLawsTest {
             long last = log.keys.size();
             peer.session.onRead(
                     switch (asked.question()) {
+                        case PartitionReplica.Read peek
+                        when peek.isPeek() && peek.from().seq() + changes < last ->
+                            ReadReply.declined(peek, asked.partition());
                         case PartitionReplica.Read read
                         when read.from().seq() < 0 -> digests(read.tag(), asked.partition(), log);
                         case PartitionReplica.Read read -> {
@@ -289,13 +294,14 @@ class SourceSwitchLawsTest {
                 .ofMaxSize(250);
     }
 
-    @Property(tries = 400)
+    @Property(tries = 600)
     void aClientEndsWithWhatItsSourcesHave(
             @ForAll("steps") List<Step> steps,
             @ForAll @IntRange(max = 3) int had,
             @ForAll @IntRange(max = 3) int left,
-            @ForAll boolean othersReadTheSame) {
-        World world = new World(had, left, othersReadTheSame);
+            @ForAll boolean othersReadTheSame,
+            @ForAll boolean peeksAtTheSecond) {
+        World world = new World(had, left, othersReadTheSame, peeksAtTheSecond ? 1 : 8);
         steps.forEach(world::run);
         world.settle();
         assertEquals(1, world.client.synced);

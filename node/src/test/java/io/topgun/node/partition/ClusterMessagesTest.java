@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -156,6 +157,13 @@ class ClusterMessagesTest {
         Object back = ofEarlierVersion(
                 PartitionReplica.ReadRoots.class.getName(), fields -> assertNotNull(fields.remove("buckets")));
         assertNull(((PartitionReplica.ReadRoots) back).buckets());
+    }
+
+    @Test
+    void shouldTakeAReadOfAnEarlierVersionForNoPeek() throws Exception {
+        Object back = ofEarlierVersion(
+                PartitionReplica.Read.class.getName(), fields -> assertNotNull(fields.remove("isPeek")));
+        assertFalse(((PartitionReplica.Read) back).isPeek());
     }
 
     /** A message without some of its fields: nodes are upgraded one after the other. */

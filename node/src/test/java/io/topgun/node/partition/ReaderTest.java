@@ -3,6 +3,7 @@ package io.topgun.node.partition;
 import static io.topgun.node.partition.Histories.merged;
 import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,6 +54,34 @@ class ReaderTest {
             byBucket.computeIfAbsent(bucket, none -> new ArrayList<>()).add(entry);
         }
         return byBucket;
+    }
+
+    private ReadReply read(PartitionState of, String name, Cursor from, int bytesMax, boolean isPeek) {
+        List<ReadReply> replies = new ArrayList<>();
+        new Reader(9, of)
+                .read(new PartitionReplica.Read(1, Set.of(name), from, bytesMax, isPeek, nobody), replies::add);
+        assertEquals(1, replies.size());
+        return replies.getFirst();
+    }
+
+    @Test
+    void shouldAnswerAPeekWhollyOrNotAtAll() {
+        ReadReply whole = read(state, "m", Cursor.START, ENOUGH, false);
+        int bytes = (int) whole.approximateBytes();
+        assertEquals(whole, read(state, "m", Cursor.START, bytes, true));
+        assertEquals(
+                new ReadReply.Chunk(1, 9, Cursor.START, true, List.of(), 0),
+                read(state, "m", Cursor.START, bytes - 1, true));
+        assertFalse(read(state, "m", Cursor.START, 0, false).isDeclined());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeclineAPeekThatMayLookThroughALargeMap(boolean isLarge) {
+        PartitionState of = isLarge ? Histories.filled("m", 10_000) : state;
+        assertEquals(isLarge, read(of, F, Cursor.START, ENOUGH, true).isDeclined());
+        assertEquals(isLarge, read(of, "m", Cursor.NOWHERE, ENOUGH, true).isDeclined());
+        assertFalse(read(of, "m", Cursor.at(of.seq()), ENOUGH, true).isDeclined());
     }
 
     private ReadReply.Keys keys(int depth, int width, List<Integer> buckets, int bytesMax) {
