@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param chunkBytes size at which a snapshot chunk is cut
  * @param outboxBytesMax waiting live changes of one session at most
  * @param inflightOpsMax operations of one session that are not yet acknowledged at most; past it the socket is not read
- * @param readsMax questions of one session to replicas at a time
+ * @param readsMax questions of one session to replicas at a time, besides peeks
  * @param helloTimeout how long a new connection may be silent
  * @param idleTimeout how long a greeted one may
  */

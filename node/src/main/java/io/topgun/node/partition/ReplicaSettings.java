@@ -60,7 +60,7 @@ public record ReplicaSettings(
         return frontierEvery.plus(frontierEvery.multipliedBy(partition).dividedBy(Partitions.COUNT));
     }
 
-    private static long spread(long every, int partition) {
+    static long spread(long every, int partition) {
         return Math.max(1, every / 2 + every * partition / Partitions.COUNT);
     }
 

@@ -49,6 +49,11 @@ public record ReplicationSettings(
         return Duration.ofMillis(everyMs - Math.floorMod(nowMs - phaseMs, everyMs));
     }
 
+    /** From a half to one and a half of the setting: the first comparison hashes all entries, and writes would wait for every partition's. */
+    long compareEveryMs(int partition) {
+        return ReplicaSettings.spread(compareEvery.toMillis(), partition);
+    }
+
     /** The settings in the section {@code topgun.replica.replication}, beside those of the replica and the cluster. */
     static ReplicationSettings of(Config replication, Duration retention, Duration recoveryTimeout) {
         return new ReplicationSettings(

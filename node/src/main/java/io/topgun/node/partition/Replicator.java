@@ -62,7 +62,7 @@ final class Replicator {
         this.self = ports.directory().view().own();
         this.shipping = new Shipping(self, ports.incarnations().of(partition), settings.tailBytesMax());
         this.patience = Patience.of(settings, ports.peers());
-        this.patrol = new Patrol(settings.compareEvery().toMillis(), patience::isFree);
+        this.patrol = new Patrol(settings.compareEveryMs(partition), patience::isFree);
         this.notes = new LiveNotes(settings.retention());
         this.handOver = new HandOver(partition, ports, notes);
         this.following = new Following(Recovered.NOTHING, patience);

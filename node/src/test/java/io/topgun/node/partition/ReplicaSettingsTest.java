@@ -98,6 +98,13 @@ class ReplicaSettingsTest {
     }
 
     @Test
+    void shouldSpreadTheComparisonsOfThePartitionsAroundTheSetting() {
+        double everyMs = (double) REPLICATION.compareEvery().toMillis();
+        assertEquals(0.5, REPLICATION.compareEveryMs(0) / everyMs, 0.01);
+        assertEquals(1.5, REPLICATION.compareEveryMs(Partitions.COUNT - 1) / everyMs, 0.01);
+    }
+
+    @Test
     void shouldRefuseWhatIsNoLengthOfTime() {
         assertThrows(IllegalArgumentException.class, () -> retaining(Duration.ZERO));
     }
