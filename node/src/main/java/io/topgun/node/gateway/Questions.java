@@ -238,8 +238,8 @@ final class Questions {
         if (done && asked != null) {
             underWay.remove(reply.tag());
             countPeek(asked, -1);
-            underWay =
-                    underWay.isEmpty() ? new HashMap<>() : underWay; // an idle connection keeps no table for hundreds
+            // An idle connection is to keep no table for hundreds.
+            underWay = underWay.isEmpty() ? new HashMap<>() : underWay;
         }
         return done;
     }

@@ -269,7 +269,7 @@ final class Reads {
             };
             idle = hasAsked ? 0 : idle + 1;
         }
-        if (!catchingUp.isEmpty() && window.mayPeek() && !outbox.isBehind()) { // which would wait for each
+        if (!catchingUp.isEmpty() && window.mayPeek() && !outbox.isBehind()) { // peeks would hold up readBehind
             List.copyOf(catchingUp.values()).forEach(this::peek);
         }
         window.asked();
