@@ -31,7 +31,10 @@ final class ReadWindow {
 
     /** Whether a question may go whose answer has any size. */
     boolean mayAsk() {
-        return !isClosed && reads() < readsMax && pace.mayAsk(reads()) && share.allowsMoreThan(expectedBytes());
+        return !isClosed
+                && reads() < readsMax
+                && pace.mayAsk(questions.count())
+                && share.allowsMoreThan(expectedBytes());
     }
 
     /** Whether one more peek of a subscription may go. */
@@ -49,7 +52,7 @@ final class ReadWindow {
         return !isClosed
                 && isAnswered
                 && underWay + questions.heldCount() < Partitions.COUNT
-                && pace.mayAsk(underWay)
+                && pace.mayAsk(2 * underWay) // on a slow link all else waits behind their answers
                 && share.hasRoomToSpare();
     }
 
