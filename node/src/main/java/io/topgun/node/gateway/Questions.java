@@ -145,7 +145,7 @@ final class Questions {
 
     private Map<Long, Asked> underWay = new HashMap<>();
     /** For the rest of partitions that are read; they are asked when the socket has taken what came. */
-    private final Queue<Question> held = new ArrayDeque<>(0);
+    private Queue<Question> held = new ArrayDeque<>(0);
 
     private final long firstTag;
     private int asked;
@@ -238,8 +238,10 @@ final class Questions {
         if (done && asked != null) {
             underWay.remove(reply.tag());
             countPeek(asked, -1);
-            // An idle connection is to keep no table for hundreds.
-            underWay = underWay.isEmpty() ? new HashMap<>() : underWay;
+            if (underWay.isEmpty() && held.isEmpty()) { // an idle connection is to keep no room for hundreds
+                underWay = new HashMap<>();
+                held = new ArrayDeque<>(0);
+            }
         }
         return done;
     }

@@ -33,7 +33,7 @@ final class ReadWindow {
     boolean mayAsk() {
         return !isClosed
                 && reads() < readsMax
-                && pace.mayAsk(questions.count())
+                && (reads() == 0 || pace.mayAsk(questions.count())) // peeks may be lost
                 && share.allowsMoreThan(expectedBytes());
     }
 

@@ -29,6 +29,7 @@ class SessionPeeksTest {
     private IntPredicate declines = partition -> false;
     private List<Entry> entries = List.of();
     private int peeks;
+    private int underWayMax;
 
     private List<Read> underWay(boolean arePeeks) {
         return peer.asked.stream()
@@ -42,6 +43,7 @@ class SessionPeeksTest {
         for (int left = peer.asked.size(); left > 0; left--) {
             assertTrue(underWay(false).size() <= READS_MAX);
             assertTrue(underWay(true).stream().mapToLong(Read::bytesMax).sum() <= READS_MAX * CHUNK_BYTES);
+            underWayMax = Math.max(underWayMax, peer.asked.size());
             SessionPeer.Asked asked = peer.asked.removeFirst();
             Read read = (Read) asked.question();
             peeks += read.isPeek() ? 1 : 0;
@@ -99,12 +101,39 @@ class SessionPeeksTest {
         assertTrue(open(1, 50) > 9);
     }
 
+    private void eachPartitionHas(int bytes) {
+        byte[] value = new CborWriter().bytes(new byte[bytes]).toByteArray();
+        entries = List.of(new Entry("1-0", "k", ValueCell.set(Stamp.of(1, 0, "w"), value, Life.FOREVER)));
+    }
+
     @Test
     void shouldNotPeekWhereAnswersAreLarge() {
-        byte[] value = new CborWriter().bytes(new byte[CHUNK_BYTES / 2]).toByteArray();
-        entries = List.of(new Entry("1-0", "k", ValueCell.set(Stamp.of(1, 0, "w"), value, Life.FOREVER)));
+        eachPartitionHas(CHUNK_BYTES / 2);
         open(1, 1);
         assertEquals(0, peeks);
+    }
+
+    /** The first window has 64 KiB. */
+    @Test
+    void shouldPeekForNoMoreThanAQuarterOfWhatASlowLinkTakes() {
+        eachPartitionHas(1 << 10);
+        peer.probed = number -> {};
+        peer.subscribe(1, List.of("1-0"), Map.of());
+        while (!peer.asked.isEmpty()) {
+            round();
+        }
+        assertTrue(underWayMax <= 16 + READS_MAX, underWayMax + " questions");
+    }
+
+    @Test
+    void shouldReadOneAtATimeWhileLostPeeksFillTheLink() {
+        peer.probed = number -> {};
+        peer.subscribe(1, List.of("1-0"), Map.of());
+        round();
+        peer.asked.removeIf(asked -> ((Read) asked.question()).isPeek());
+        eachPartitionHas(2_000);
+        round();
+        assertEquals(1, peer.asked.size());
     }
 
     @Test
