@@ -9,8 +9,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Answers what a replica is asked to read, in pieces of bounded size. */
 final class Reader {
@@ -33,43 +36,40 @@ final class Reader {
 
     /** The changes behind a cursor if it is good, else the digests of the maps, which are then fetched one by one. */
     void read(PartitionReplica.Read read, Consumer<ReadReply> reply) {
-        if (!read.isPeek()) {
-            answer(read, reply);
-        } else if (searchedHeapBytes(read) > PEEKED_HEAP_BYTES_MAX) {
+        if (searchesTooMuch(read, Selection::isName)) {
+            reply.accept(ReadReply.declined(read, partition));
+            return;
+        }
+        Optional<ReadReply> chunk = chunk(read);
+        if (chunk.isPresent()) {
+            boolean isTooLarge = read.isPeek() && chunk.get().approximateBytes() > read.bytesMax();
+            reply.accept(isTooLarge ? ReadReply.declined(read, partition) : chunk.get());
+        } else if (searchesTooMuch(read, name -> true)) {
             reply.accept(ReadReply.declined(read, partition));
         } else {
-            answer(
-                    read,
-                    one -> reply.accept(
-                            one.approximateBytes() > read.bytesMax() ? ReadReply.declined(read, partition) : one));
+            read.maps().forEach(map -> reply.accept(digests(read.tag(), map, 0, Prefixes.WIDTH_MAX)));
         }
     }
 
     /** The changes of a map are found at once; a selection or a digest may take all its entries. */
-    private long searchedHeapBytes(PartitionReplica.Read read) {
-        return read.maps().stream()
-                .filter(name -> Selection.isName(name) || !state.isGood(read.from()))
-                .mapToLong(name -> state.heapBytes(Selection.mapOf(name)))
-                .sum();
+    private boolean searchesTooMuch(PartitionReplica.Read read, Predicate<String> isSearched) {
+        return read.isPeek() && heapBytes(read.maps().stream().filter(isSearched)) > PEEKED_HEAP_BYTES_MAX;
     }
 
-    private void answer(PartitionReplica.Read read, Consumer<ReadReply> reply) {
-        if (state.isGood(read.from(), read.maps())) {
-            Changes changes = state.changesSince(read.maps(), read.from().seq(), read.bytesMax());
-            if (read.maps().size() == 1 || repeatedBytes(changes.entries()) <= read.bytesMax() + REPEATED_BYTES_MAX) {
-                reply.accept(new ReadReply.Chunk(
-                        read.tag(),
-                        partition,
-                        next(read, changes),
-                        changes.more(),
-                        changes.entries(),
-                        state.frontierMs()));
-                return;
-            }
+    private long heapBytes(Stream<String> names) {
+        return names.map(Selection::mapOf).mapToLong(state::heapBytes).sum();
+    }
+
+    private Optional<ReadReply> chunk(PartitionReplica.Read read) {
+        if (!state.isGood(read.from(), read.maps())) {
+            return Optional.empty();
         }
-        for (String map : read.maps()) {
-            reply.accept(digests(read.tag(), map, 0, Prefixes.WIDTH_MAX));
+        Changes changes = state.changesSince(read.maps(), read.from().seq(), read.bytesMax());
+        if (read.maps().size() > 1 && repeatedBytes(changes.entries()) > read.bytesMax() + REPEATED_BYTES_MAX) {
+            return Optional.empty();
         }
+        return Optional.of(new ReadReply.Chunk(
+                read.tag(), partition, next(read, changes), changes.more(), changes.entries(), state.frontierMs()));
     }
 
     /** Who resumes a selection may have a position behind each chunk, so none may pass an entry that leaves meanwhile. */

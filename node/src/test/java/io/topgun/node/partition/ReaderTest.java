@@ -12,6 +12,7 @@ import io.topgun.crdt.Life;
 import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Entry;
@@ -82,6 +83,20 @@ class ReaderTest {
         assertEquals(isLarge, read(of, F, Cursor.START, ENOUGH, true).isDeclined());
         assertEquals(isLarge, read(of, "m", Cursor.NOWHERE, ENOUGH, true).isDeclined());
         assertFalse(read(of, "m", Cursor.at(of.seq()), ENOUGH, true).isDeclined());
+    }
+
+    @Test
+    void shouldDeclineAPeekThatWouldHashALargeMapAsASmallSelectionCannotResume() {
+        PartitionState large = Histories.filled("large", 10_000);
+        Cursor kept = Cursor.at(large.seq());
+        List<Entry> unselected = state.changesSince(Set.of("m"), 0, 0).entries();
+        large.apply(new Event.Merged(unselected, BlockCodec.toBytes(unselected)));
+        var peek = new PartitionReplica.Read(1, Set.of("large", F), kept, ENOUGH, true, nobody);
+        List<ReadReply> replies = new ArrayList<>();
+
+        new Reader(9, large).read(peek, replies::add);
+
+        assertEquals(List.of(ReadReply.declined(peek, 9)), replies);
     }
 
     private ReadReply.Keys keys(int depth, int width, List<Integer> buckets, int bytesMax) {
