@@ -1,8 +1,5 @@
 package io.topgun.protocol;
 
-import io.topgun.crdt.Partitions;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +33,7 @@ public sealed interface Message {
     record Subscribe(long subId, List<String> maps, Map<Integer, Position> positions) implements Message {
         public Subscribe {
             maps = List.copyOf(maps);
-            positions = Collections.unmodifiableMap(new HashMap<>(positions));
-            for (int partition : positions.keySet()) {
-                if (partition < 0 || partition >= Partitions.COUNT) {
-                    throw new IllegalArgumentException("No such partition");
-                }
-            }
+            positions = Positions.copyOf(positions);
         }
     }
 

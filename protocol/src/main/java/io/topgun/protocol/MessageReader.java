@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the messages of a frame one by one; elements behind those it knows are stepped over. */
 final class MessageReader {
@@ -197,7 +198,7 @@ final class MessageReader {
     }
 
     private Map<Integer, Position> positions() {
-        Map<Integer, Position> positions = new HashMap<>();
+        @Nullable Position[] positions = new Position[Partitions.COUNT];
         int stores = in.array();
         for (int i = 0; i < stores; i++) {
             if (in.array() != 3) {
@@ -212,12 +213,13 @@ final class MessageReader {
             for (int j = 0; j < length; j += 2) {
                 int partition = partition();
                 Position position = new Position(storeId, incarnation, in.natural());
-                if (positions.put(partition, position) != null) {
+                if (positions[partition] != null) {
                     throw ProtocolException.malformed("Two positions of partition " + partition);
                 }
+                positions[partition] = position;
             }
         }
-        return positions;
+        return new Positions(positions);
     }
 
     private Message fetch() {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Writes messages, each an array that begins with its type. */
 final class MessageWriter {
@@ -111,10 +110,9 @@ final class MessageWriter {
     /** Stores in order of first use; partitions ascend. */
     private void positions(Map<Integer, Position> positions) {
         Map<StoreKey, List<Place>> stores = new LinkedHashMap<>();
-        new TreeMap<>(positions)
-                .forEach((partition, position) -> stores.computeIfAbsent(
-                                new StoreKey(position.storeId(), position.incarnation()), key -> new ArrayList<>())
-                        .add(new Place(partition, position.seq())));
+        positions.forEach((partition, position) -> stores.computeIfAbsent(
+                        new StoreKey(position.storeId(), position.incarnation()), key -> new ArrayList<>())
+                .add(new Place(partition, position.seq())));
         out.array(stores.size());
         stores.forEach((store, places) -> {
             out.array(3).bytes(store.storeId()).integer(store.incarnation()).array(2 * places.size());
