@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -76,8 +75,7 @@ public final class HttpServer {
                 .group(loops)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                // Accepts one by one, so that each is counted before the next.
-                .option(ChannelOption.RCVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1))
+                .option(ChannelOption.RCVBUF_ALLOCATOR, limit.accepts())
                 .handler(limit)
                 .childOption(ChannelOption.RCVBUF_ALLOCATOR, READ_BUFFERS)
                 .childOption(ChannelOption.TCP_NODELAY, true)

@@ -29,6 +29,13 @@ final class ReadWindow {
         this.questions = questions;
     }
 
+    /** A subscription begins; one that has missed nothing takes nobody's place. */
+    void begin(CatchUp catchUp) {
+        if (!catchUp.isDone()) {
+            share.begin();
+        }
+    }
+
     /** Whether a question may go whose answer has any size. */
     boolean mayAsk() {
         return !isClosed

@@ -80,6 +80,7 @@ final class Reads {
                 questions.holdBehind(catchUp.maps());
             }
             catchUp.leaveOut(sources, grid); // not before: what changed until now is in the ends of the logs
+            window.begin(catchUp);
             endIfDone(catchUp);
         }
         readOn();

@@ -11,7 +11,8 @@ import java.util.function.ObjLongConsumer;
  * do does not wait, as with the sparse flows of RFC 8290.
  *
  * <p>A loop does all there is to do before it looks at its sockets again. So only a round's worth of turns is given each time, and none
- * while the work of earlier ones piles up.
+ * while the work of earlier ones piles up. Thousands that begin at once are much work though each has little, so these are let in by and
+ * by, in the order in which they came.
  */
 final class Turns {
     static final int TURN_BYTES = 64 << 10;
@@ -32,6 +33,7 @@ final class Turns {
     private final LongSupplier clockMs;
     private final ObjLongConsumer<Runnable> loop;
     private final SequencedSet<Share> line = new LinkedHashSet<>();
+    private final SequencedSet<Share> newcomers = new LinkedHashSet<>();
     private volatile int waiting;
     private long givenBytes;
     private long lastTurnMs;
@@ -74,8 +76,14 @@ final class Turns {
     }
 
     private void onLineChanged() {
-        waiting = line.size();
-        if (!isRoundDue && !line.isEmpty()) {
+        waiting = line.size() + newcomers.size();
+        if (waiting > 0) {
+            roundSoon();
+        }
+    }
+
+    private void roundSoon() {
+        if (!isRoundDue) {
             isRoundDue = true;
             loop.accept(this::round, isCrowded() ? CROWDED_LOOK_MS : 0);
         }
@@ -89,14 +97,24 @@ final class Turns {
             allExpectedBytes = 0;
         }
         try {
+            letOneIn();
             while (!line.isEmpty() && hasTurn()) {
                 Share next = line.removeFirst();
                 next.takeTurn();
                 next.onTurn.run();
+                letOneIn(); // a round of many turns is long
             }
         } finally {
             isRoundDue = false;
             onLineChanged();
+        }
+    }
+
+    private void letOneIn() {
+        if (!newcomers.isEmpty()) {
+            Share next = newcomers.removeFirst();
+            next.creditBytes = SPARSE_BYTES;
+            next.onTurn.run();
         }
     }
 
@@ -109,10 +127,26 @@ final class Turns {
         /** The last lapse before they were counted. */
         private long countedBehindMs;
 
+        private boolean hasBegun;
         private boolean isClosed;
 
         private Share(Runnable onTurn) {
             this.onTurn = onTurn;
+        }
+
+        /** It has work. The first time it waits to be let in, unless the loop has nobody else to look after. */
+        void begin() {
+            if (hasBegun || isClosed) {
+                return;
+            }
+            hasBegun = true;
+            if (isRoundDue) {
+                creditBytes = 0;
+                newcomers.add(this);
+                onLineChanged();
+            } else {
+                roundSoon();
+            }
         }
 
         boolean isWaiting() {
@@ -174,6 +208,7 @@ final class Turns {
         /** Its connection ends, and waits no more. */
         void close() {
             line.remove(this);
+            newcomers.remove(this);
             onLineChanged();
             expect(0);
             isClosed = true;

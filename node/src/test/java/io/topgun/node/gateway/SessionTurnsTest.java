@@ -3,6 +3,7 @@ package io.topgun.node.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.crdt.Life;
+import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.partition.Cursor;
@@ -11,7 +12,9 @@ import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
+import io.topgun.protocol.Position;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +53,28 @@ class SessionTurnsTest {
     void shouldOpenASmallMapWithoutATurn() {
         subscribeInACrowd();
         assertEquals(new Message.Synced(1), answerAll(List.of()).getLast());
+    }
+
+    @Test
+    void shouldReadNothingBeforeItIsLetInBehindAnotherNewcomer() {
+        peer.loop.turns.share(() -> {}).begin();
+        peer.subscribe(1, List.of("m"), Map.of());
+        assertEquals(List.of(), answerAll(List.of()));
+        peer.loop.round();
+        assertEquals(new Message.Synced(1), answerAll(List.of()).getLast());
+    }
+
+    @Test
+    void shouldNotLineUpIfItHasMissedNothing() {
+        peer.loop.turns.share(() -> {}).begin();
+        peer.ends = (source, partition, seq) -> true;
+        Map<Integer, Position> positions = new HashMap<>();
+        while (positions.size() < Partitions.COUNT) {
+            positions.put(positions.size(), new Position(SessionPeer.STORE, SessionPeer.INCARNATION, 1));
+        }
+        peer.subscribe(1, List.of("m"), positions);
+        assertEquals(List.of(new Message.Synced(1)), peer.pollAll());
+        assertEquals(0, peer.loop.turns.waiting());
     }
 
     @Test

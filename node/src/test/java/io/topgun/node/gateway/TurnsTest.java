@@ -65,6 +65,41 @@ class TurnsTest {
         assertEquals(List.of(2L, 2L, 1L, 1L, 1L, 1L), turns(workers));
     }
 
+    private List<Turns.Share> begin(int newcomers) {
+        List<Turns.Share> shares = IntStream.range(0, newcomers)
+                .mapToObj(i -> loop.turns.share(() -> {}))
+                .toList();
+        shares.forEach(Turns.Share::begin);
+        return shares;
+    }
+
+    private static List<Boolean> whoWaits(List<Turns.Share> shares) {
+        return shares.stream().map(Turns.Share::isWaiting).toList();
+    }
+
+    @Test
+    void shouldLetNewcomersInOneByOneAndEachOnce() {
+        List<Turns.Share> shares = begin(4);
+        assertEquals(List.of(false, true, true, true), whoWaits(shares));
+        shares.get(1).close();
+        loop.round();
+        shares.forEach(Turns.Share::begin);
+        assertEquals(List.of(false, false, false, true), whoWaits(shares));
+        loop.round();
+        assertEquals(0, loop.turns.waiting());
+        assertEquals(List.of(false), whoWaits(begin(1)));
+    }
+
+    @Test
+    void shouldLetANewcomerInWhateverPilesUpAndOneMoreWithEachTurn() {
+        lineUp(6);
+        begin(10);
+        loop.round();
+        assertEquals(6 + 9, loop.turns.waiting());
+        loop.relieve();
+        assertEquals(6 + 8 - TURNS_A_ROUND, loop.turns.waiting());
+    }
+
     @Test
     void shouldGiveAWholeRoundToWhoIsAlone() {
         assertEquals(Turns.SPARSE_BYTES + ROUND_BYTES, new Worker(loop, 1L << 30).doneBytes);
