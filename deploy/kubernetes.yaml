@@ -56,8 +56,8 @@ spec:
     metadata:
       labels: { app: topgun }
     spec:
-      # A node that stops hands over first: twelve times topgun.cluster.leave-timeout, and under a minute more at worst.
-      terminationGracePeriodSeconds: 300
+      # A node that stops hands over first: twelve times topgun.cluster.leave-timeout, topgun.gateway.drain-timeout, and under a minute more at worst.
+      terminationGracePeriodSeconds: 330
       # Preferred, so that it runs on one machine, too. In production require it: two pods on one machine are lost together.
       affinity:
         podAntiAffinity:

@@ -34,6 +34,7 @@ final class Leaving {
     /** @param timeout how long it waits for others that do not get on with taking over */
     void addTo(CoordinatedShutdown shutdown, Duration timeout) {
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leave", () -> leave(timeout));
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "retire", this::retire);
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "left", this::left);
     }
 
@@ -42,9 +43,14 @@ final class Leaving {
         directory.leave();
         return membership.isDowned()
                 ? CompletableFuture.completedFuture(Done.getInstance())
-                : readiness
-                        .whenDispensable(timeout.toMillis())
-                        .thenCompose(done -> locks.retire())
+                : readiness.whenDispensable(timeout.toMillis()).thenApply(done -> Done.getInstance());
+    }
+
+    /** Only once its clients have gone: meanwhile it may be elected, or another voter be lost. */
+    private CompletionStage<Done> retire() {
+        return membership.isDowned()
+                ? CompletableFuture.completedFuture(Done.getInstance())
+                : locks.retire()
                         .thenAccept(isRetired -> isNeededForLocks = !isRetired)
                         .thenApply(done -> Done.getInstance());
     }

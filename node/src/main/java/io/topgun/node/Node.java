@@ -22,6 +22,7 @@ import io.topgun.node.cluster.Room;
 import io.topgun.node.cluster.Roster;
 import io.topgun.node.cluster.Seeds;
 import io.topgun.node.gateway.Answers;
+import io.topgun.node.gateway.Draining;
 import io.topgun.node.gateway.EntryReads;
 import io.topgun.node.gateway.GridSettings;
 import io.topgun.node.gateway.HttpRoutes;
@@ -192,11 +193,19 @@ final class Node {
                 .ifPresent(dir -> LOG.warn("There is no page at /: {} has no index.html", dir));
         HttpRoutes routes = new HttpRoutes(ports, settings.pageDir(), sessionSettings.access());
         // The port first: a node that cannot listen should say so before it recovers anything.
-        return new HttpServer(sync, routes, settings.connectionsMax())
+        return new HttpServer(sync, routes, settings.connectionsMax(), draining())
                 .bind(system, settings.httpHost(), settings.httpPort())
                 .thenCompose(http -> found.thenComposeAsync(stored -> whenFound(settings), blocking())
                         .thenAcceptAsync(known -> begin(settings, http, found.join(), peers, hub), blocking())
                         .thenCompose(begun -> whenServing(http)));
+    }
+
+    private Draining draining() {
+        return new Draining(
+                gridSettings.drainTimeout(),
+                () -> membership.isUp()
+                        && troubles.takesWrites()
+                        && directory.view().othersTakeWrites());
     }
 
     /** May block: it looks up a name. */

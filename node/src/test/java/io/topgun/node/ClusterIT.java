@@ -22,7 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,6 +171,51 @@ class ClusterIT {
             for (Socket socket : others) {
                 socket.close();
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLetACrowdGoByAndByAndHandOverWhatWasWrittenMeanwhile() throws Exception {
+        List<SteadyWriter> writers = new ArrayList<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                NodeProcess staying = start("1", "");
+                NodeProcess going = join("2", staying, "")) {
+            awaitLive(2, staying, going);
+            List<Future<Integer>> crowd = new ArrayList<>();
+            while (crowd.size() < 800) {
+                RawPeer peer = RawPeer.greeted(going.port(), "crowd");
+                crowd.add(threads.submit(() -> closeCode(peer)));
+            }
+            while (writers.size() < 20) { // who goes when is by chance
+                writers.add(new SteadyWriter(going.sync(), "steady" + writers.size(), 2, 1));
+            }
+            IntSupplier acknowledged = () ->
+                    writers.stream().mapToInt(SteadyWriter::acknowledgedCount).sum();
+            going.terminate();
+            await().atMost(PATIENCE)
+                    .until(() -> crowd.stream().filter(Future::isDone).count() > 300);
+            int before = acknowledged.getAsInt();
+            for (Future<Integer> one : crowd) {
+                assertEquals(1001, one.get());
+            }
+            assertTrue(acknowledged.getAsInt() > before + 200, going.output());
+            assertEquals(128 + 15, going.exitCode(40), going.output());
+            assertTrue(going.output().contains("has handed over all"), going.output());
+            for (SteadyWriter writer : writers) {
+                assertEquals(List.of(), writer.lost(staying.port()));
+            }
+        } finally {
+            for (SteadyWriter writer : writers) {
+                writer.close();
+            }
+        }
+    }
+
+    private static int closeCode(RawPeer peer) throws IOException {
+        try (peer) {
+            peer.untilClosed();
+            return peer.closeCode();
         }
     }
 

@@ -35,6 +35,7 @@ class LeavingTest {
     private static final String SETTINGS = """
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
             pekko.coordinated-shutdown.phases.before-service-unbind.timeout = 50ms
+            pekko.coordinated-shutdown.phases.before-cluster-shutdown.enabled = off
             """;
 
     private final ActorSystem<Object> system = ActorSystem.create(

@@ -113,6 +113,12 @@ public final class Membership {
         return kept.had().containsKey(self.address().toString()) ? kept : Roster.NONE;
     }
 
+    /** Whether this node is a full member now; unlike {@link #isDowned} also while it ends for another reason. */
+    public boolean isUp() {
+        Cluster cluster = Cluster.get(system);
+        return !cluster.isTerminated() && cluster.selfMember().status().equals(MemberStatus.up());
+    }
+
     /** Why this node is in no cluster yet, in words; empty if it is in one. */
     public Optional<String> whyNotJoined() {
         return Cluster.get(system).selfMember().status().equals(MemberStatus.removed())

@@ -4,17 +4,21 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * Settings of a node's way to replicas elsewhere.
+ * Settings of a node's gateway in a cluster.
  *
  * @param submitTimeout how long a replica has to answer operations before the next one gets them too
  * @param submitOpsMax operations on their way to other nodes at most; more are refused as overloaded
  * @param sourceGrace how long clients wait for a partition that no replica can be read of
+ * @param drainTimeout within which a node that stops lets its clients go
  */
-public record GridSettings(Duration submitTimeout, int submitOpsMax, Duration sourceGrace) {
+public record GridSettings(Duration submitTimeout, int submitOpsMax, Duration sourceGrace, Duration drainTimeout) {
     public GridSettings {
         if (!submitTimeout.isPositive() || submitOpsMax < 1 || sourceGrace.isNegative()) {
             throw new IllegalArgumentException(
                     "topgun.gateway: submit-timeout is longer than nothing, submit-ops-max 1 or more");
+        }
+        if (drainTimeout.isNegative() || drainTimeout.compareTo(Duration.ofMinutes(5)) > 0) {
+            throw new IllegalArgumentException("topgun.gateway: drain-timeout is 0 to 5 minutes");
         }
     }
 
@@ -23,6 +27,7 @@ public record GridSettings(Duration submitTimeout, int submitOpsMax, Duration so
         return new GridSettings(
                 gateway.getDuration("submit-timeout"),
                 gateway.getInt("submit-ops-max"),
-                gateway.getDuration("source-grace"));
+                gateway.getDuration("source-grace"),
+                gateway.getDuration("drain-timeout"));
     }
 }

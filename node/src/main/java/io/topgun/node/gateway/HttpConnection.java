@@ -155,6 +155,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     @Override
+    public boolean isSession() {
+        return false;
+    }
+
+    @Override
     public void close() {
         ChannelHandlerContext open = Objects.requireNonNull(context);
         open.executor().execute(() -> {

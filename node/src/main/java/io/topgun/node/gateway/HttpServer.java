@@ -54,16 +54,18 @@ public final class HttpServer {
     private final SyncRoute sync;
     private final HttpRoutes routes;
     private final int connectionsMax;
+    private final Draining draining;
 
     /**
      * A server that is not bound yet.
      *
      * @param connectionsMax open connections at most; more wait in the kernel's queue
      */
-    public HttpServer(SyncRoute sync, HttpRoutes routes, int connectionsMax) {
+    public HttpServer(SyncRoute sync, HttpRoutes routes, int connectionsMax, Draining draining) {
         this.sync = sync;
         this.routes = routes;
         this.connectionsMax = connectionsMax;
+        this.draining = draining;
     }
 
     /** Binds; unbinds, says good-bye to clients and lets requests end when the system shuts down. */
@@ -90,7 +92,7 @@ public final class HttpServer {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "unbind", () -> {
             var unused = bound.channel().close();
-            return sync.open().close().thenApply(gone -> Done.getInstance());
+            return sync.open().close(draining).thenApply(gone -> Done.getInstance());
         });
         shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "stop-sockets", () -> stop(loops));
         CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();

@@ -53,7 +53,7 @@ class RemoteWritesTest {
     private long nowMs;
 
     private final BehaviorTestKit<RemoteWrites.Command> writes = BehaviorTestKit.create(RemoteWrites.create(
-            new GridSettings(Duration.ofMillis(TIMEOUT_MS), 10, Duration.ofSeconds(5)),
+            new GridSettings(Duration.ofMillis(TIMEOUT_MS), 10, Duration.ofSeconds(5), Duration.ZERO),
             new RemoteWrites.Ports(new Fixed(), replicas, new Links(), () -> true, () -> nowMs)));
 
     /** Two others have the partition live, one catches up, one does not have it. */
