@@ -1,6 +1,7 @@
 package io.topgun.client;
 
 import io.topgun.client.LockAnswer.Kind;
+import java.net.ConnectException;
 import java.net.URI;
 import java.util.Collections;
 import java.util.Iterator;
@@ -34,6 +35,10 @@ final class LockOwner {
     private CompletableFuture<?> fetching = CompletableFuture.completedFuture(null);
     /** Since the last answer. */
     private int failures;
+    /** Of these, as many found a port closed: that takes no time, and tells nothing of the other nodes. */
+    private int closedPorts;
+
+    private int nodeCount;
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first, whenever all of the last ones were asked. */
     LockOwner(String lock, Supplier<List<URI>> nodes, Optional<Supplier<String>> tokens, long leaseMs) {
@@ -46,14 +51,16 @@ final class LockOwner {
 
     private URI next() {
         if (!others.hasNext()) {
-            others = nodes.get().iterator();
+            List<URI> all = nodes.get();
+            nodeCount = all.size();
+            others = all.iterator();
         }
         return others.next();
     }
 
     /** Whether it is time to give up: several requests in a row have brought no answer. */
     boolean isStranded() {
-        return failures >= TRIES;
+        return failures >= Math.max(TRIES, Math.min(TRIES + closedPorts, nodeCount));
     }
 
     LockAnswer acquire(long waitMs) throws InterruptedException {
@@ -90,6 +97,7 @@ final class LockOwner {
             node = next();
         } else {
             failures = 0;
+            closedPorts = 0;
         }
         return answer;
     }
@@ -113,6 +121,7 @@ final class LockOwner {
             NodeHttp.Answer arrived = response.get(leftMs, TimeUnit.MILLISECONDS);
             return LockAnswer.of(arrived.status(), arrived.text());
         } catch (ExecutionException e) {
+            closedPorts += e.getCause() instanceof ConnectException ? 1 : 0;
             return LockAnswer.unknown(node.getAuthority() + ": " + e.getCause());
         } catch (TimeoutException e) {
             return LockAnswer.unknown(node.getAuthority() + " has not answered within " + withinMs + " ms");

@@ -47,9 +47,11 @@ class FencedLockTest {
     }
 
     private Locks locks(Supplier<String> token, long leaseMs) {
-        List<URI> uris = Stream.of(first, second)
-                .map(node -> Addresses.sync(node.address()))
-                .toList();
+        return locks(token, leaseMs, Stream.of(first, second));
+    }
+
+    private static Locks locks(Supplier<String> token, long leaseMs, Stream<LockNodes.Node> known) {
+        List<URI> uris = known.map(node -> Addresses.sync(node.address())).toList();
         return new Locks(() -> uris, Optional.of(token), Runnable::run, leaseMs);
     }
 
@@ -250,6 +252,16 @@ class FencedLockTest {
         assertFalse(hold.whenLost().toCompletableFuture().isDone());
         second.recover();
         assertTrue(lock.acquire(LONG).isPresent());
+    }
+
+    @Test
+    void shouldBeHadWithoutWaitingHoweverManyNodesHaveClosedTheirPorts() throws Exception {
+        List<LockNodes.Node> stopping = Stream.generate(nodes::start).limit(4).toList();
+        Locks ofFive = locks(() -> LockNodes.TOKEN, LEASE_MS, Stream.concat(stopping.stream(), Stream.of(first)));
+        stopping.forEach(LockNodes.Node::die);
+        acquire(ofFive.get(NAME)).close();
+        first.die();
+        assertEquals(ErrorCode.NOT_PERSISTED, refusal(ofFive.get(NAME)));
     }
 
     @Test
