@@ -212,11 +212,10 @@ final class MessageReader {
             }
             for (int j = 0; j < length; j += 2) {
                 int partition = partition();
-                Position position = new Position(storeId, incarnation, in.natural());
                 if (positions[partition] != null) {
                     throw ProtocolException.malformed("Two positions of partition " + partition);
                 }
-                positions[partition] = position;
+                positions[partition] = new Position(storeId, incarnation, in.natural());
             }
         }
         return new Positions(positions);
