@@ -48,10 +48,11 @@ final class Leaving {
 
     /** Only once its clients have gone: meanwhile it may be elected, or another voter be lost. */
     private CompletionStage<Done> retire() {
-        return membership.isDowned()
+        return membership.isOut()
                 ? CompletableFuture.completedFuture(Done.getInstance())
                 : locks.retire()
-                        .thenAccept(isRetired -> isNeededForLocks = !isRetired)
+                        // One that is out sees nobody any more who could want its vote.
+                        .thenAccept(isRetired -> isNeededForLocks = !isRetired || membership.isOut())
                         .thenApply(done -> Done.getInstance());
     }
 

@@ -203,7 +203,7 @@ final class Node {
     private Draining draining() {
         return new Draining(
                 gridSettings.drainTimeout(),
-                () -> membership.isUp()
+                () -> !membership.isOut()
                         && troubles.takesWrites()
                         && directory.view().othersTakeWrites());
     }

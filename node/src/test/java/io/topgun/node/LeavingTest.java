@@ -20,10 +20,14 @@ import io.topgun.node.locks.Locks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Cluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,16 +39,13 @@ class LeavingTest {
     private static final String SETTINGS = """
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
             pekko.coordinated-shutdown.phases.before-service-unbind.timeout = 50ms
-            pekko.coordinated-shutdown.phases.before-cluster-shutdown.enabled = off
             """;
+    private static final String KEEP_THE_DISK =
+            "[WARN] This node has not handed over its vote on locks: keep its disk, and start it again";
 
-    private final ActorSystem<Object> system = ActorSystem.create(
-            Behaviors.empty(),
-            "topgun",
-            ConfigFactory.parseString(SETTINGS)
-                    .withFallback(ConfigFactory.parseResources("topgun.conf"))
-                    .withFallback(ConfigFactory.load())
-                    .resolve());
+    @TempDir
+    Path dir;
+
     private final Logger logger = (Logger) LoggerFactory.getLogger(Leaving.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -61,12 +62,62 @@ class LeavingTest {
     @AfterEach
     void stop() {
         logger.detachAppender(log);
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
     }
 
     @Test
-    void shouldSayThatItsDiskIsNeededWhenTheShutdownHasNotWaitedForItsVote(@TempDir Path dir) throws Exception {
+    void shouldSayThatItHasHandedOverAll() throws Exception {
+        assertEquals(List.of("[INFO] This node has handed over all that it had"), lastWords("", system -> {}));
+    }
+
+    @Test
+    void shouldSayThatItsDiskIsNeededWhenTheShutdownHasNotWaitedForItsVote() throws Exception {
+        String withoutRetiring = "pekko.coordinated-shutdown.phases.before-cluster-shutdown.enabled = off";
+        assertEquals(List.of(KEEP_THE_DISK), lastWords(withoutRetiring, system -> {}));
+    }
+
+    @Test
+    void shouldSayThatItsDiskIsNeededWhenItIsDownedWhileItsClientsGo() throws Exception {
+        assertEquals(List.of(KEEP_THE_DISK), lastWords("", LeavingTest::down));
+    }
+
+    private static void down(ActorSystem<?> system) {
+        Cluster cluster = Cluster.get(system);
+        CompletableFuture<Boolean> removed = new CompletableFuture<>();
+        cluster.registerOnMemberRemoved(() -> {
+            removed.complete(true);
+        });
+        cluster.join(cluster.selfAddress());
+        cluster.down(cluster.selfAddress());
+        removed.join();
+    }
+
+    private List<String> lastWords(String settings, Consumer<ActorSystem<?>> whileClientsGo) throws Exception {
+        ActorSystem<Object> system = ActorSystem.create(
+                Behaviors.empty(),
+                "topgun",
+                ConfigFactory.parseString(SETTINGS + settings)
+                        .withFallback(ConfigFactory.parseResources("topgun.conf"))
+                        .withFallback(ConfigFactory.load())
+                        .resolve());
+        try {
+            CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+            leaving(system).addTo(shutdown, Duration.ofHours(1));
+            shutdown.addTask(
+                    CoordinatedShutdown.PhaseServiceRequestsDone(),
+                    "drain",
+                    () -> CompletableFuture.runAsync(() -> whileClientsGo.accept(system))
+                            .thenApply(done -> Done.getInstance()));
+            shutdown.runAll(CoordinatedShutdown.unknownReason())
+                    .toCompletableFuture()
+                    .get(60, TimeUnit.SECONDS);
+            return log.list.stream().map(Object::toString).toList();
+        } finally {
+            system.terminate();
+            system.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    private Leaving leaving(ActorSystem<Object> system) {
         Membership membership = new Membership(system);
         NodeInfo self = node(membership.self());
         ClusterView view = new ClusterView(self.id(), List.of(self, node(new NodeId("pekko://other", 2))));
@@ -75,14 +126,6 @@ class LeavingTest {
         readiness.whenDispensable(1).toCompletableFuture().join();
         DistributedDirectory directory = DistributedDirectory.start(system, self, Roster.NONE);
         Locks locks = Locks.of(system, directory, dir, self.storeId());
-        CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-        new Leaving(directory, membership, readiness, locks).addTo(shutdown, Duration.ofHours(1));
-
-        var ended = shutdown.runAll(CoordinatedShutdown.unknownReason());
-        ended.toCompletableFuture().get(60, TimeUnit.SECONDS);
-
-        assertEquals(
-                List.of("[WARN] This node has not handed over its vote on locks: keep its disk, and start it again"),
-                log.list.stream().map(Object::toString).toList());
+        return new Leaving(directory, membership, readiness, locks);
     }
 }

@@ -113,10 +113,12 @@ public final class Membership {
         return kept.had().containsKey(self.address().toString()) ? kept : Roster.NONE;
     }
 
-    /** Whether this node is a full member now; unlike {@link #isDowned} also while it ends for another reason. */
-    public boolean isUp() {
+    /** Whether this node is downed or removed; unlike {@link #isDowned} also if it had begun to end for another reason. */
+    public boolean isOut() {
         Cluster cluster = Cluster.get(system);
-        return !cluster.isTerminated() && cluster.selfMember().status().equals(MemberStatus.up());
+        return isDowned()
+                || cluster.isTerminated()
+                || cluster.selfMember().status().equals(MemberStatus.down());
     }
 
     /** Why this node is in no cluster yet, in words; empty if it is in one. */
