@@ -61,6 +61,9 @@ final class Outbox {
     private int sharedSnapshots;
     private long sharedBytes;
     private boolean isToMerge;
+    /** By the last frame. They go behind all messages, so they would for as long as these are added faster than frames leave. */
+    private boolean wereChangesPassedOver;
+
     private boolean closing;
 
     /** A message that waits, with how much of it is kept for others anyway. */
@@ -102,7 +105,9 @@ final class Outbox {
 
     /** Whether those who add in bulk are to hold back. What is shared is here anyway, so of that there may be a frame. */
     boolean isFull() {
-        return messages.size() - sharedSnapshots >= OWN_MESSAGES_MAX || sharedBytes >= frameBytes.getAsInt();
+        return wereChangesPassedOver
+                || messages.size() - sharedSnapshots >= OWN_MESSAGES_MAX
+                || sharedBytes >= frameBytes.getAsInt();
     }
 
     /** Whether there is nothing but a few small SNAPSHOTs, which may wait for others to go in one frame with. */
@@ -212,7 +217,11 @@ final class Outbox {
     }
 
     boolean isEmpty() {
-        return messages.isEmpty() && whole.isEmpty() && readAgain.containsAll(deltas.keySet());
+        return messages.isEmpty() && !hasChangesToSend();
+    }
+
+    private boolean hasChangesToSend() {
+        return !whole.isEmpty() || !readAgain.containsAll(deltas.keySet());
     }
 
     /** Lets waiting and future changes go: the connection is closing. */
@@ -272,12 +281,16 @@ final class Outbox {
     /** The next frame: whole messages up to about {@code frameBytes}; empty if there is nothing to send. */
     Optional<Payload> poll(Set<String> maps) {
         if (isEmpty()) {
+            wereChangesPassedOver = false;
             return Optional.empty();
         }
         if (areLargeAndOfFewKeys()) {
             merge();
         }
-        return Optional.of(isWholeNext(maps) ? frameWithWhole(maps) : frameWithSplit(maps));
+        long waitingBytes = deltaBytes;
+        Payload frame = isWholeNext(maps) ? frameWithWhole(maps) : frameWithSplit(maps);
+        wereChangesPassedOver = deltaBytes == waitingBytes && hasChangesToSend();
+        return Optional.of(frame);
     }
 
     /** Whether to merge the changes that wait takes less than to send them. Many keys would lie in more partitions, as they spread evenly. */
