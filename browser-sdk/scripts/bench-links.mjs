@@ -1,11 +1,11 @@
 // What a client makes of links that are slow or long, all at once beside a running node; three minutes at most:
 // npm run bench:links [-- --url http://127.0.0.1:8080/ --token …]
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { WebSocket } from 'ws';
 import { TopGunClient } from '../dist/index.js';
+import { relay } from './relay.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -13,42 +13,8 @@ const { values } = parseArgs({
     token: { type: 'string' },
   },
 });
-const TICK_MS = 10;
 const WITHIN_MS = 150_000;
-/** What a link takes beyond that which is in the air, as the buffer of a proxy; the kernels have theirs on top. */
-const BUFFER_BYTES = 64 << 10;
 const run = Date.now().toString(36);
-
-/** Passes on what one socket gets to another, at so many bits a second and so much later. */
-function carry(from, to, bitsPerSecond, delayMs) {
-  const waiting = [];
-  let bytes = 0;
-  let lastMs = performance.now();
-  from.on('data', (data) => {
-    waiting.push(data);
-    bytes += data.length;
-    if (bytes > BUFFER_BYTES + (bitsPerSecond * delayMs) / 8_000) from.pause();
-  });
-  const timer = setInterval(() => {
-    const nowMs = performance.now();
-    let room = Math.round((bitsPerSecond * (nowMs - lastMs)) / 8_000);
-    lastMs = nowMs;
-    while (room > 0 && waiting.length > 0) {
-      const piece = waiting[0].subarray(0, room);
-      waiting[0] = waiting[0].subarray(room);
-      if (waiting[0].length === 0) waiting.shift();
-      room -= piece.length;
-      bytes -= piece.length;
-      setTimeout(() => to.write(piece), delayMs);
-    }
-    if (bytes <= BUFFER_BYTES) from.resume();
-  }, TICK_MS);
-  from.on('error', () => {});
-  from.on('close', () => {
-    clearInterval(timer);
-    to.destroy();
-  });
-}
 
 function clientAt(url) {
   return new TopGunClient({ url, token: values.token, WebSocket, storage: 'memory' });
@@ -56,25 +22,19 @@ function clientAt(url) {
 
 /** A client behind a link, and how many connections it has made. */
 async function behind(kbitPerSecond, roundTripMs) {
-  const node = new URL(values.url);
-  const link = { connections: 0 };
-  const relay = createServer({ noDelay: true }, (near) => {
-    link.connections++;
-    const far = connect({ host: node.hostname, port: node.port, noDelay: true });
-    carry(near, far, kbitPerSecond * 1_000, roundTripMs / 2);
-    carry(far, near, kbitPerSecond * 1_000, roundTripMs / 2);
-  });
-  await once(relay.listen(0, '127.0.0.1'), 'listening');
-  link.client = clientAt(`http://127.0.0.1:${relay.address().port}/`);
+  const link = await relay(values.url, kbitPerSecond, roundTripMs);
+  link.client = clientAt(link.url);
   return link;
 }
 
 const near = clientAt(values.url);
-const textOf = (bytes, version = 0) => `${version} `.padEnd(bytes, 'x');
+/** Bytes that cannot be compressed, or the links would have nothing to carry. */
+const noise = (bytes, key, version = 0) =>
+  createHash('shake128', { outputLength: bytes }).update(`${key} ${version}`).digest();
 
 async function filled(name, keys, bytes, version = 0) {
   const map = near.getMap(`${name}-${run}`);
-  const writes = Array.from({ length: keys }, (_, i) => map.set(`k${i}`, textOf(bytes, version)));
+  const writes = Array.from({ length: keys }, (_, i) => map.set(`k${i}`, noise(bytes, i, version)));
   await Promise.all(writes.map((write) => write.server));
   return { name: `${name}-${run}`, keys, bytes };
 }
@@ -87,8 +47,9 @@ async function timed(promise) {
 
 function holds(client, { name, keys, bytes }, version = 0) {
   const map = client.getMap(name);
-  const text = textOf(bytes, version);
-  return Array.from({ length: keys }).filter((_, i) => map.get(`k${i}`) === text).length;
+  return Array.from({ length: keys }).filter((_, i) =>
+    noise(bytes, i, version).equals(map.get(`k${i}`) ?? new Uint8Array()),
+  ).length;
 }
 
 async function synced(client, map) {
@@ -117,7 +78,7 @@ async function download(map, kbitPerSecond, roundTripMs) {
 
 async function upload(kbitPerSecond, roundTripMs) {
   const link = await behind(kbitPerSecond, roundTripMs);
-  const write = link.client.getMap(`upload-${run}`).set('k', textOf(250_000));
+  const write = link.client.getMap(`upload-${run}`).set('k', noise(250_000, 0));
   return `acknowledged after ${await timed(write.server)}; ${link.connections} connections`;
 }
 
@@ -129,7 +90,7 @@ async function outrun(kbitPerSecond, roundTripMs) {
   setInterval(() => {
     for (let i = 0; i < 10; i++) {
       writes++;
-      near.getMap(busy.name).set(`k${writes % busy.keys}`, textOf(busy.bytes, writes));
+      near.getMap(busy.name).set(`k${writes % busy.keys}`, noise(busy.bytes, 0, writes));
     }
   }, 10);
   await sleep(60_000);

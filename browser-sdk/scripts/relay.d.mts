@@ -1,0 +1,5 @@
+export function relay(
+  url: string,
+  kbitPerSecond: number,
+  roundTripMs: number,
+): Promise<{ readonly url: string; readonly connections: number; readonly bytes: number }>;
