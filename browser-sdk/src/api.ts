@@ -218,7 +218,7 @@ export interface WebSocketLike {
   ): void;
 }
 
-export type WebSocketClass = new (url: string, protocol: string) => WebSocketLike;
+export type WebSocketClass = new (url: string, protocols: string[]) => WebSocketLike;
 
 export interface ClientOptions {
   /**

@@ -203,9 +203,9 @@ describe('a client', () => {
 
   it('tries the next address when a socket cannot even be made', async () => {
     class Choosy extends WebSocket {
-      constructor(url: string, protocol: string) {
+      constructor(url: string, protocols: string[]) {
         if (url.startsWith('ws://mixed')) throw new DOMException('mixed content', 'SecurityError');
-        super(url, protocol);
+        super(url, protocols);
       }
     }
     const options = { url: 'ws://mixed', urls: [peer.url], WebSocket: Choosy };

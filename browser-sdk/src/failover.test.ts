@@ -201,8 +201,8 @@ describe('a client on a slow uplink', () => {
   class Slow extends WebSocket {
     #queued = 0;
 
-    constructor(url: string, protocol: string) {
-      super(url, protocol);
+    constructor(url: string, protocols: string[]) {
+      super(url, protocols);
       Object.defineProperty(this, 'bufferedAmount', { get: () => this.#queued });
     }
 
@@ -307,8 +307,8 @@ describe('a page that came over TLS', () => {
   it('does not go on without, and says so', async () => {
     /** As if the peer had a certificate. */
     class Trusting extends WebSocket {
-      constructor(url: string, protocol: string) {
-        super(url.replace('wss:', 'ws:'), protocol);
+      constructor(url: string, protocols: string[]) {
+        super(url.replace('wss:', 'ws:'), protocols);
       }
     }
     vi.stubGlobal('location', { protocol: 'https:' });

@@ -2,6 +2,8 @@ import { Addresses } from './addresses.ts';
 import type { ConnectionState, WebSocketClass, WebSocketLike } from './api.ts';
 import { backOffMs, type ConnectionEvent, type Effect, TABLE } from './connection.ts';
 import { TopGunError } from './error.ts';
+import { inOrder } from './in-order.ts';
+import { inflate, isCompressed } from './inflate.ts';
 import { KEPT_LIMITS } from './limits.ts';
 import type { Hello, Message, Unknown, Welcome } from './message.ts';
 import { decodeFrame, encodeFrame } from './message-codec.ts';
@@ -44,7 +46,8 @@ const PING_AFTER_MS = 15_000;
 /** Of a node that was sent something and has said nothing since. */
 const HURRIED_PING_AFTER_MS = 3_000;
 const STABLE_AFTER_MS = 10_000;
-const SUBPROTOCOL = 'topgun.1';
+const PLAIN = ['topgun.1'];
+const COMPRESSED_OR_PLAIN = ['topgun.1.deflate', 'topgun.1'];
 /** Close codes of RFC 6455. */
 const GOING_AWAY = 1001;
 const MESSAGE_TOO_BIG = 1009;
@@ -60,6 +63,7 @@ export class Link {
   #state: ConnectionState = 'closed';
   #socket: WebSocketLike | undefined;
   readonly #addresses: Addresses;
+  #subprotocols = typeof DecompressionStream === 'function' ? COMPRESSED_OR_PLAIN : PLAIN;
   #attempt = 0;
   #pingId = 0;
   #askedAt = 0;
@@ -161,7 +165,7 @@ export class Link {
     const { WebSocket } = this.#settings;
     let socket: WebSocketLike;
     try {
-      socket = new WebSocket(this.#addresses.current, SUBPROTOCOL);
+      socket = new WebSocket(this.#addresses.current, this.#subprotocols);
     } catch (error) {
       // As a page over TLS that may not open a socket without: one of the other addresses may do.
       this.#listener.onError(new TopGunError('INVALID_OPTION', String(error)));
@@ -175,9 +179,12 @@ export class Link {
         if (socket === this.#socket) action(event);
       };
     socket.addEventListener('open', ifCurrent(() => this.dispatch('opened')) as () => void);
-    socket.addEventListener(
-      'message',
-      ifCurrent((event) => this.#receive(event.data)),
+    const inTurn = inOrder();
+    socket.addEventListener('message', ({ data }) =>
+      inTurn(
+        this.#frameOf(data),
+        ifCurrent((frame) => this.#receive(frame)),
+      ),
     );
     // A close always follows. Of a browser's reasons there is no `message`: it tells the developer itself.
     socket.addEventListener(
@@ -187,9 +194,11 @@ export class Link {
         if (isNews) warn(`no connection to ${this.#addresses.current}: ${message}`);
       }),
     );
-    socket.addEventListener(
-      'close',
-      ifCurrent((event) => this.#closed(event.code, event.reason)),
+    socket.addEventListener('close', (event) =>
+      inTurn(
+        event,
+        ifCurrent(() => this.#closed(event.code, event.reason)),
+      ),
     );
     this.#socket = socket;
     this.#expectAnswer(this.#connectWithinMs);
@@ -230,13 +239,25 @@ export class Link {
     else this.#refused(refusal, reason);
   }
 
-  #receive(data: unknown): void {
-    if (typeof data === 'string') {
+  /** None if it cannot be read. */
+  #frameOf(data: unknown): Uint8Array | undefined | Promise<Uint8Array | undefined> {
+    if (typeof data === 'string') return undefined;
+    const frame = new Uint8Array(data as ArrayBuffer);
+    if (!isCompressed(frame)) return frame;
+    return inflate(frame).catch(() => {
+      // It may be this runtime that cannot, and would not next time.
+      this.#subprotocols = PLAIN;
+      return undefined;
+    });
+  }
+
+  #receive(frame: Uint8Array | undefined): void {
+    if (frame === undefined) {
       this.dispatch('lost');
       return;
     }
     try {
-      this.#handle(decodeFrame(new Uint8Array(data as ArrayBuffer), KEPT_LIMITS));
+      this.#handle(decodeFrame(frame, KEPT_LIMITS));
     } catch (error) {
       // Whatever it was, a part of the frame may be merged: only a new subscription brings the rest.
       if (error instanceof TopGunError) this.#listener.onError(error);

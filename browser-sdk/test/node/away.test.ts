@@ -10,6 +10,7 @@ import {
 import type { Message, Unknown } from '../../src/message.ts';
 import { decodeFrame } from '../../src/message-codec.ts';
 import { partitionOf } from '../../src/partition.ts';
+import { frameOf } from '../support/frames.ts';
 import { NodeProcess } from '../support/node-process.ts';
 import { until } from '../support/until.ts';
 
@@ -42,10 +43,10 @@ function connect(options: Partial<ClientOptions> = {}): TopGunClient {
 function listening(): [typeof WebSocket, (Message | Unknown)[]] {
   const received: (Message | Unknown)[] = [];
   class Listening extends WebSocket {
-    constructor(url: string, protocol: string) {
-      super(url, protocol);
+    constructor(url: string, protocols: string[]) {
+      super(url, protocols);
       this.on('message', (data) => {
-        received.push(...decodeFrame(new Uint8Array(data as ArrayBuffer)));
+        received.push(...decodeFrame(frameOf(data)));
       });
     }
   }

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { type ClientOptions, type ServerResult, TopGunClient } from '../../src/index.ts';
+import { frameOf } from '../support/frames.ts';
 import { freePort } from '../support/free-port.ts';
 import { NodeProcess } from '../support/node-process.ts';
 import { until } from '../support/until.ts';
@@ -45,10 +46,10 @@ function freshMap(): string {
 class Measured extends WebSocket {
   static bytes = 0;
 
-  constructor(url: string, protocol: string) {
-    super(url, protocol);
+  constructor(url: string, protocols: string[]) {
+    super(url, protocols);
     this.on('message', (data: Buffer | ArrayBuffer) => {
-      Measured.bytes += data.byteLength;
+      Measured.bytes += frameOf(data).length;
     });
   }
 

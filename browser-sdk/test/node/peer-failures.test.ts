@@ -10,6 +10,7 @@ import { orCell } from '../../src/or-cell.ts';
 import { partitionOf } from '../../src/partition.ts';
 import type { Stamp } from '../../src/stamp.ts';
 import { valueCell } from '../../src/value-cell.ts';
+import { frameOf } from '../support/frames.ts';
 import { digestsOf } from '../support/plain-digests.ts';
 import { until } from '../support/until.ts';
 import { WireClient } from '../support/wire-client.ts';
@@ -67,10 +68,10 @@ function counting(): { Socket: WebSocketClass; sent: () => number; received: () 
   const cellsOf = (frame: Uint8Array): number =>
     decodeFrame(frame).reduce((sum, it) => sum + ('block' in it ? it.block.entries.length : 0), 0);
   class Socket extends WebSocket {
-    constructor(url: string, protocol: string) {
-      super(url, protocol);
+    constructor(url: string, protocols: string[]) {
+      super(url, protocols);
       this.on('message', (data) => {
-        counts.received += cellsOf(new Uint8Array(data as ArrayBuffer));
+        counts.received += cellsOf(frameOf(data));
       });
     }
 

@@ -1,4 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -115,4 +116,14 @@ it('people have their own entries of one map, and only those', async () => {
   expect(tasks.get('1')).toEqual({ owner: 'bob', text: 'his' });
   expect(await own.delete('2').server).toMatchObject({ ok: true });
   await until('the operator sees it', () => tasks.size === 1);
+});
+
+it('compresses nothing unasked, as sizes could tell one person of what another has', async () => {
+  const socket = new WebSocket(`${node.url.replace('http', 'ws')}/sync`, [
+    'topgun.1.deflate',
+    'topgun.1',
+  ]);
+  await once(socket, 'open');
+  socket.close();
+  expect(socket.protocol).toBe('topgun.1');
 });

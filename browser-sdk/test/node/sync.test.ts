@@ -3,6 +3,7 @@ import { afterEach, describe, expect, inject, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws';
 import { type ClientOptions, MemoryStore, TopGunClient } from '../../src/index.ts';
 import { decodeFrame } from '../../src/message-codec.ts';
+import { frameOf } from '../support/frames.ts';
 import { NodeProcess } from '../support/node-process.ts';
 import { until } from '../support/until.ts';
 
@@ -321,10 +322,10 @@ async function read(name: string, key: string): Promise<unknown> {
 function counting(): [typeof WebSocket, () => number] {
   let cells = 0;
   class Counting extends WebSocket {
-    constructor(url: string, protocol: string) {
-      super(url, protocol);
+    constructor(url: string, protocols: string[]) {
+      super(url, protocols);
       this.on('message', (data) => {
-        for (const message of decodeFrame(new Uint8Array(data as ArrayBuffer))) {
+        for (const message of decodeFrame(frameOf(data))) {
           if ('block' in message) cells += message.block.entries.length;
         }
       });

@@ -63,7 +63,16 @@ export class Peer {
   }
 
   send(...messages: ServerMessage[]): void {
-    if (messages.length > 0) this.#socket?.send(encodeFrame(messages));
+    if (messages.length > 0) this.sendFrame(encodeFrame(messages));
+  }
+
+  sendFrame(frame: Uint8Array): void {
+    this.#socket?.send(frame);
+  }
+
+  /** The first that the client has offered. */
+  get subprotocol(): string | undefined {
+    return this.#socket?.protocol;
   }
 
   drop(): void {

@@ -2,10 +2,10 @@ import { TopGunClient } from '../../../../browser-sdk/dist/index.js';
 
 let bytes = 0;
 
-/** Counts what its messages hold. */
+/** Counts what its messages hold, uncompressed. */
 class CountingWebSocket extends WebSocket {
-  constructor(url, protocol) {
-    super(url, protocol);
+  constructor(url) {
+    super(url, 'topgun.1');
     this.addEventListener('message', ({ data }) => {
       bytes += data.byteLength;
     });

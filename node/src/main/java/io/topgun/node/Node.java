@@ -107,7 +107,10 @@ final class Node {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     private Node(NodeSettings settings) {
-        sessionSettings = sessionSettings(settings);
+        sessionSettings = SessionSettings.of(
+                settings.section("session"),
+                settings.limits(),
+                Access.of(settings.tokens(), settings.section("auth.jwt")));
         replicaSettings = ReplicaSettings.of(
                 settings.section("replica"), settings.cluster().recoveryTimeout(), settings.limits());
         gridSettings = GridSettings.of(settings.section("gateway"));
@@ -362,19 +365,5 @@ final class Node {
 
     private static Optional<String> fault(Optional<String> storeFailure) {
         return storeFailure.map(why -> "the store takes no writes: " + why);
-    }
-
-    private static SessionSettings sessionSettings(NodeSettings settings) {
-        Config session = settings.section("session");
-        return new SessionSettings(
-                settings.limits(),
-                Access.of(settings.tokens(), settings.section("auth.jwt")),
-                Math.toIntExact(session.getBytes("frame-bytes")),
-                Math.toIntExact(session.getBytes("chunk-bytes")),
-                Math.toIntExact(session.getBytes("outbox-bytes-max")),
-                session.getInt("inflight-ops-max"),
-                session.getInt("reads-max"),
-                session.getDuration("hello-timeout"),
-                session.getDuration("idle-timeout"));
     }
 }

@@ -66,6 +66,11 @@ public final class Access {
         return tokens.isEmpty();
     }
 
+    /** Whether some may come in who may not read everything. */
+    public boolean hasRules() {
+        return signed.isPresent();
+    }
+
     /**
      * Whether a token is one of those configured, or none is; takes the same time for every token of a length. White space around one does
      * not count: out of a file it has a line break, which no header takes.

@@ -113,7 +113,7 @@ public final class Membership {
         return kept.had().containsKey(self.address().toString()) ? kept : Roster.NONE;
     }
 
-    /** Whether this node is downed or removed; unlike {@link #isDowned} also if it had begun to end for another reason. */
+    /** Whether this node is downed, or its part in the cluster has ended; unlike {@link #isDowned} also if it had begun to end for another reason. */
     public boolean isOut() {
         Cluster cluster = Cluster.get(system);
         return isDowned()

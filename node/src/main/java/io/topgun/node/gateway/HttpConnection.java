@@ -283,10 +283,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         int messageBytesMax = shared.sync().settings().limits().frameBytesMax();
         WebSocketServerHandshaker handshaker = new WebSocketServerHandshaker13(
-                SYNC, SyncRoute.SUBPROTOCOL, WebSocketFrames.decoderConfig(messageBytesMax));
+                SYNC, shared.sync().subprotocols(), WebSocketFrames.decoderConfig(messageBytesMax));
         handshaker.handshake(from.channel(), request).addListener(done -> {
             if (done.isSuccess() && from.channel().isActive()) {
-                becomeSync(from.pipeline(), messageBytesMax, shared.sync().connection(whySentOn));
+                SyncConnection connection = shared.sync().connection(handshaker.selectedSubprotocol(), whySentOn);
+                becomeSync(from.pipeline(), messageBytesMax, connection);
             } else {
                 from.close();
             }

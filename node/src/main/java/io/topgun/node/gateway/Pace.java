@@ -21,6 +21,14 @@ final class Pace {
     /** A link that is shaped lets a burst pass at any speed. */
     private static final long SAMPLE_MS_MIN = 100;
 
+    /** 100 Mbit/s. */
+    private static final long FAST_BYTES_PER_MS = 12_500;
+    /** A client next door may take as long, while its code is not compiled yet. */
+    private static final long FAST_ANSWER_MS = 30;
+
+    /** So many windows a client may have to inflate and merge in front of an ACK. */
+    private static final int COMPRESSION_MAX = 8;
+
     private static final int FRAMES = 4;
 
     /** So many times as much as a client sends its link is taken to bring meanwhile. */
@@ -43,6 +51,8 @@ final class Pace {
     private long arrivedBytes;
     /** When the last of those was sent. */
     private long arrivedSentMs;
+
+    private boolean isSlow;
 
     /**
      * A sample of the delivery rate, as in draft-cheng-iccrg-delivery-rate-estimation.
@@ -98,8 +108,22 @@ final class Pace {
         return frameBytes > windowBytes;
     }
 
+    /** Whether the last probe took longer than on a fast link. The first window goes before that is known. */
+    boolean isSlow() {
+        return isSlow;
+    }
+
     void sent(int bytes) {
         sentBytes += bytes;
+    }
+
+    /** A frame that was counted since the last probe has gone in fewer bytes. */
+    void compressed(int bytes, int toBytes) {
+        sentBytes -= bytes - Math.max(toBytes, bytes / COMPRESSION_MAX);
+    }
+
+    long sentBytes() {
+        return sentBytes;
     }
 
     /** A frame has come; only large ones count, as who sends small ones has no backlog. */
@@ -130,13 +154,14 @@ final class Pace {
             Probe probe = probes.remove();
             arrivedBytes = probe.sentBytes();
             arrivedSentMs = probe.atMs();
-            windowBytes = Math.clamp(windowBehind(probe), WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
+            long tookMs = clockMs.getAsLong() - probe.atMs();
+            isSlow = tookMs > FAST_ANSWER_MS + probe.underWayBytes() / FAST_BYTES_PER_MS;
+            windowBytes = Math.clamp(windowBehind(probe, tookMs), WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
         }
     }
 
     /** Only a wait shows that a link carries less, unless it was on the way back; where there is none, little may have been sent. */
-    private long windowBehind(Probe probe) {
-        long tookMs = clockMs.getAsLong() - probe.atMs();
+    private long windowBehind(Probe probe, long tookMs) {
         if (tookMs > WINDOW_MS && uploadBytes(probe) == 0) {
             return Math.min(windowBytes, probe.underWayBytes() * WINDOW_MS / tookMs);
         }

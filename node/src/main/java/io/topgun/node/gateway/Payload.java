@@ -1,5 +1,6 @@
 package io.topgun.node.gateway;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -11,5 +12,11 @@ import java.util.List;
 record Payload(List<byte[]> pieces, int bytes) {
     static Payload of(byte[] messages) {
         return new Payload(List.of(messages), messages.length);
+    }
+
+    byte[] joined() {
+        ByteBuffer all = ByteBuffer.allocate(bytes);
+        pieces.forEach(all::put);
+        return all.array();
     }
 }

@@ -22,6 +22,7 @@ final class SessionMetrics {
     private final Map<Level, Counter> accepted = new EnumMap<>(Level.class);
     private final Counter rejected;
     private final Counter overflows;
+    private final Counter saved;
     private final AtomicInteger open = new AtomicInteger();
 
     SessionMetrics(MeterRegistry registry) {
@@ -37,6 +38,10 @@ final class SessionMetrics {
         overflows = Counter.builder("topgun.outbox.overflows")
                 .description(
                         "Times that what waited for a slow reader or a busy event loop was let go, to be read again")
+                .register(registry);
+        saved = Counter.builder("topgun.compression.saved")
+                .description("Bytes that clients were sent less")
+                .baseUnit("bytes")
                 .register(registry);
         Gauge.builder("topgun.sessions", open, AtomicInteger::get)
                 .description("Open WebSocket connections")
@@ -89,6 +94,10 @@ final class SessionMetrics {
     /** What waited for a slow reader, or for its event loop, was let go. */
     void overflowed() {
         overflows.increment();
+    }
+
+    void saved(int bytes) {
+        saved.increment(bytes);
     }
 
     void error(ErrorCode code) {

@@ -1,5 +1,6 @@
 package io.topgun.node.gateway;
 
+import com.typesafe.config.Config;
 import io.topgun.node.access.Access;
 import io.topgun.protocol.Limits;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.time.Duration;
  * @param outboxBytesMax waiting live changes of one session at most
  * @param inflightOpsMax operations of one session that are not yet acknowledged at most; past it the socket is not read
  * @param readsMax questions of one session to replicas at a time, besides peeks
+ * @param compresses whether frames may be compressed for clients that take such
  * @param helloTimeout how long a new connection may be silent
  * @param idleTimeout how long a greeted one may
  */
@@ -25,6 +27,7 @@ public record SessionSettings(
         int outboxBytesMax,
         int inflightOpsMax,
         int readsMax,
+        boolean compresses,
         Duration helloTimeout,
         Duration idleTimeout) {
     public SessionSettings {
@@ -33,5 +36,21 @@ public record SessionSettings(
             throw new IllegalArgumentException(
                     "topgun.session: sizes and counts are 1 or more, timeouts longer than nothing");
         }
+    }
+
+    /** The settings in the section {@code topgun.session}. */
+    public static SessionSettings of(Config session, Limits limits, Access access) {
+        boolean isAuto = session.getString("compression").equals("auto");
+        return new SessionSettings(
+                limits,
+                access,
+                Math.toIntExact(session.getBytes("frame-bytes")),
+                Math.toIntExact(session.getBytes("chunk-bytes")),
+                Math.toIntExact(session.getBytes("outbox-bytes-max")),
+                session.getInt("inflight-ops-max"),
+                session.getInt("reads-max"),
+                isAuto ? !access.hasRules() : session.getBoolean("compression"),
+                session.getDuration("hello-timeout"),
+                session.getDuration("idle-timeout"));
     }
 }

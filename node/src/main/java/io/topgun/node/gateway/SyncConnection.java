@@ -16,8 +16,6 @@ import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.hub.Subscriber;
 import io.topgun.protocol.ErrorCode;
-import io.topgun.protocol.Message;
-import io.topgun.protocol.MessageCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,16 +45,17 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     private static final int WAITING_FRAMES_MAX = 2_048;
 
     private final Shared shared;
+    private final boolean inflates;
     private final Optional<String> whySentOn;
     private final News news;
     private @Nullable ChannelHandlerContext context;
     private @Nullable Session session;
     private @Nullable Intake intake;
+    private @Nullable Outflow outflow;
     private Answers.@Nullable Address answers;
     /** Until when it has to greet, and then until when its token is good. */
     private @Nullable Future<?> deadline;
 
-    private Optional<byte[]> ping = Optional.empty();
     private boolean pumpIsDue;
     private boolean awaitsAnswers;
     private boolean silent;
@@ -71,11 +70,14 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
             SessionMetrics metrics,
             OpenConnections open,
             Answers answers,
+            Compressor compressor,
             Function<EventExecutor, LoopTurns> turns,
             Function<Session.Ports, Session> sessions) {}
 
-    SyncConnection(Shared shared, Optional<String> whySentOn) {
+    /** @param inflates whether its client takes compressed frames */
+    SyncConnection(Shared shared, boolean inflates, Optional<String> whySentOn) {
         this.shared = shared;
+        this.inflates = inflates;
         this.whySentOn = whySentOn;
         this.news = new News(WAITING_FRAMES_MAX, shared.settings().outboxBytesMax(), shared.metrics()::overflowed);
     }
@@ -86,6 +88,10 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
 
     private Intake intake() {
         return Objects.requireNonNull(intake);
+    }
+
+    private Outflow outflow() {
+        return Objects.requireNonNull(outflow);
     }
 
     private ChannelHandlerContext context() {
@@ -102,6 +108,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
         Turns.Share reads = turns.reads().share(this::onTurnToRead);
         session = shared.sessions()
                 .apply(new Session.Ports(this, answers, frame -> tell(session -> session.onOpsDone(frame)), reads));
+        outflow = new Outflow(added, session, this::compress);
         shared.open().add(this);
         deadline = after(shared.settings().helloTimeout(), this::onHelloTimeout);
     }
@@ -207,7 +214,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
         intake().onMessage();
         switch ((WebSocketFrames.Received) message) {
             case WebSocketFrames.Received.Message frame -> onFrame(frame.bytes());
-            case WebSocketFrames.Received.Ping some -> ping = Optional.of(some.payload());
+            case WebSocketFrames.Received.Ping some -> outflow().onPing(some.payload());
             case WebSocketFrames.Received.Pong pong -> session().onProbeAnswered(pong.number());
             case WebSocketFrames.Received.Close close -> onPeerClose(close.code());
             case WebSocketFrames.Received.Violation bad -> {
@@ -354,38 +361,23 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
 
     /** Writes the next frame; false if there is none. */
     private boolean send() {
-        if (ping.isPresent()) {
-            write(WebSocketFrames.pong(ping.get()));
-            ping = Optional.empty();
+        if (outflow().send()) {
             return true;
         }
-        Pace pace = session().pace();
-        if (pace.isProbeDue()) {
-            write(WebSocketFrames.ping(pace.probe()));
-            return true;
-        }
-        Optional<Payload> frame = session().poll();
-        if (frame.isPresent()) {
-            if (pace.isLarge(frame.get().bytes())) {
-                // A browser sees nothing of it until its end, and is to wait for that.
-                Message notice = new Message.Ping(frame.get().bytes());
-                write(WebSocketFrames.binary(context().alloc(), Payload.of(MessageCodec.encode(notice))));
-            }
-            write(WebSocketFrames.binary(context().alloc(), frame.get()));
-            return true;
-        }
-        session().closing().ifPresent(this::sendClose);
+        outflow().closing().ifPresent(this::sendClose);
         return closeSent;
     }
 
-    private ChannelFuture write(Object frame) {
-        return context().write(frame);
+    private boolean compress(Payload frame) {
+        return inflates
+                && shared.compressor()
+                        .offer(frame, done -> tell(session -> outflow().onCompressed(done)));
     }
 
     private void sendClose(Session.Closing closing) {
         closeSent = true;
         intake().close();
-        ChannelFuture written = write(WebSocketFrames.close(closing.code(), closing.text()));
+        ChannelFuture written = context().write(WebSocketFrames.close(closing.code(), closing.text()));
         if (violated && written.channel() instanceof DuplexChannel socket) {
             // What comes behind a violation is not looked at, so its close frame is not seen either: it is told that
             // this is the end.

@@ -20,12 +20,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The WebSocket entry of clients: judges handshakes and gives each connection a session. */
 public final class SyncRoute {
-    static final String SUBPROTOCOL = "topgun.1";
+    private static final String SUBPROTOCOL = "topgun.1";
+    private static final String COMPRESSED = SUBPROTOCOL + ".deflate";
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncRoute.class);
     /** Origins that are told of. */
@@ -71,6 +73,7 @@ public final class SyncRoute {
                 metrics,
                 open,
                 new Answers(system, "answers"),
+                Compressor.create(metrics::saved),
                 loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded)),
                 ports -> new Session(settings, host, grid, clock::nowMs, metrics, ports));
         // A node that does not sync cannot say that two have done so.
@@ -146,13 +149,18 @@ public final class SyncRoute {
         return nodes.size() > 1;
     }
 
+    /** Those that a client may choose from, with commas between. */
+    String subprotocols() {
+        return settings.compresses() ? COMPRESSED + "," + SUBPROTOCOL : SUBPROTOCOL;
+    }
+
     /**
      * A new connection's side of the protocol, for behind the handshake.
      *
      * @param whySentOn why its client is only told the other nodes; empty if it is served
      */
-    SyncConnection connection(Optional<String> whySentOn) {
-        return new SyncConnection(shared, whySentOn);
+    SyncConnection connection(@Nullable String subprotocol, Optional<String> whySentOn) {
+        return new SyncConnection(shared, COMPRESSED.equals(subprotocol), whySentOn);
     }
 
     SessionSettings settings() {

@@ -55,6 +55,14 @@ class PaceTest {
         return (int) IntStream.range(0, 8).filter(pace::mayAsk).count();
     }
 
+    @ParameterizedTest
+    @CsvSource({"50, 400, true", "10000, 5, true", "50000, 150, true", "300000, 150, false", "1000000, 1, false"})
+    void shouldTellASlowLinkFromAFastOne(int kbitPerSecond, int roundTripMs, boolean isSlow) {
+        send(30_000, kbitPerSecond, roundTripMs);
+
+        assertEquals(isSlow, pace.isSlow());
+    }
+
     @Test
     void shouldGoOnWhileTheAnswersToProbesWaitBehindWhatTheClientSends() {
         upBytesPerMs = 125;

@@ -104,6 +104,7 @@ final class SessionPeer {
                 outboxBytesMax,
                 100,
                 readsMax,
+                true,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(1));
         session = new Session(
