@@ -1,4 +1,7 @@
-/** Hands on values in the order in which they are given, though some are only promised: at once if nothing is waited for. */
+/**
+ * Hands on values in the order in which they are given, though some are only promised: at once if nothing is waited for.
+ * Behind an action that throws none may run any more.
+ */
 export function inOrder(): <T>(value: T | Promise<T>, action: (value: T) => void) => void {
   let last: Promise<void> | undefined;
   return (value, action) => {

@@ -244,7 +244,8 @@ export class Link {
     if (typeof data === 'string') return undefined;
     const frame = new Uint8Array(data as ArrayBuffer);
     if (!isCompressed(frame)) return frame;
-    return inflate(frame).catch(() => {
+    return inflate(frame).catch((error) => {
+      warn(`no compression: ${error}`);
       // It may be this runtime that cannot, and would not next time.
       this.#subprotocols = PLAIN;
       return undefined;

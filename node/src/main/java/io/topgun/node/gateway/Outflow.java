@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Writes the frames of a {@link Session} in their order, with the probes of its {@link Pace} between them. Only what counts for that pace is
- * compressed, so live changes are only beside an answer or if they are large: each subscriber would cost that.
+ * compressed, so live changes are only beside an answer, if they are large, or have outrun the link: each subscriber would cost that.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails is told by the channel going down
 final class Outflow {

@@ -26,9 +26,6 @@ final class Pace {
     /** A client next door may take as long, while its code is not compiled yet. */
     private static final long FAST_ANSWER_MS = 30;
 
-    /** So many windows a client may have to inflate and merge in front of an ACK. */
-    private static final int COMPRESSION_MAX = 8;
-
     private static final int FRAMES = 4;
 
     /** So many times as much as a client sends its link is taken to bring meanwhile. */
@@ -119,7 +116,7 @@ final class Pace {
 
     /** A frame that was counted since the last probe has gone in fewer bytes. */
     void compressed(int bytes, int toBytes) {
-        sentBytes -= bytes - Math.max(toBytes, bytes / COMPRESSION_MAX);
+        sentBytes -= bytes - toBytes;
     }
 
     long sentBytes() {

@@ -114,7 +114,8 @@ final class Session {
         int bytes = frame.isPresent() ? frame.get().bytes() : 0;
         pace.sent(isPaced || pace.isLarge(bytes) ? bytes : 0);
         reads.readOn();
-        return frame;
+        // What is read without a question has no answer that would wake the connection.
+        return frame.isEmpty() && outbox.messageCount() > 0 ? poll() : frame;
     }
 
     Pace pace() {

@@ -7,18 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.topgun.crdt.Partitions;
+import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
+import io.topgun.node.partition.ReadReply;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A session whose frames a compressor takes whenever it is offered one, and brings back when the test says. */
 class OutflowTest {
     private static final Payload COMPRESSED = Payload.of(new byte[] {0x78});
+    private static final List<Entry> FRAMES_WORTH =
+            Collections.nCopies(140, Changes.entry("large", "k".repeat(1_000), 1));
 
     private final SessionPeer peer = new SessionPeer(128 << 10, 100_000, 8);
     private final Pace pace = peer.session.pace();
@@ -89,9 +96,8 @@ class OutflowTest {
         for (int i = 0; i < frames; i++) {
             while (!peer.asked.isEmpty()) {
                 SessionPeer.Asked asked = peer.asked.removeFirst();
-                var entries = Collections.nCopies(140, Changes.entry("large", "k".repeat(1_000), 1));
-                peer.session.onRead(
-                        SessionPeer.chunk((PartitionReplica.Read) asked.question(), asked.partition(), 1, entries));
+                peer.session.onRead(SessionPeer.chunk(
+                        (PartitionReplica.Read) asked.question(), asked.partition(), 1, FRAMES_WORTH));
             }
             sent.addAll(sent());
             if (!taken.isEmpty()) {
@@ -121,12 +127,17 @@ class OutflowTest {
     }
 
     @Test
-    void shouldReadOnWithoutAnAnswerToAProbeUntilEightWindowsAreOnTheirWay() {
-        beginToLoadWithWindowOf(1 << 20);
+    void shouldReadOnWhenAFrameThatHadClosedTheWindowTurnsOutSmall() {
+        // What others were told takes no question, so no answer would wake the connection.
+        peer.recent = (source, partition, from) ->
+                Optional.of(new ReadReply.Chunk(0, partition, Cursor.at(1), false, FRAMES_WORTH, 0));
+        beginToLoadWithWindowOf(64 << 10);
 
-        int frames = Collections.frequency(loadFor(200), "compressed");
-
-        assertTrue(frames > 50 && frames < 90, frames + " frames of 140 kB");
+        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            sent();
+            assertEquals(partition + 1, taken.size());
+            outflow.onCompressed(COMPRESSED);
+        }
     }
 
     @Test
