@@ -45,6 +45,10 @@ async function timed(promise) {
   return isLate ? 'never' : `${((performance.now() - startMs) / 1_000).toFixed(1)} s`;
 }
 
+async function until(isSo) {
+  while (!isSo()) await sleep(100);
+}
+
 function holds(client, { name, keys, bytes }, version = 0) {
   const map = client.getMap(name);
   return Array.from({ length: keys }).filter((_, i) =>
@@ -64,16 +68,20 @@ const single = await filled('single', 1, 250_000);
 const busy = await filled('busy', 3_000, 1_000);
 const quiet = await filled('quiet', 1_000, 10);
 
-/** Meanwhile it writes, and opens a small map. */
+async function writeAndOpen(client) {
+  const [acknowledged, opened] = await Promise.all([
+    timed(client.getMap(`notes-${run}`).set('k', 1).server),
+    timed(synced(client, small)),
+  ]);
+  return `a write ${acknowledged}, a small map ${opened}`;
+}
+
 async function download(map, kbitPerSecond, roundTripMs) {
   const link = await behind(kbitPerSecond, roundTripMs);
   const whole = timed(synced(link.client, map));
   await sleep(10_000);
-  const [acknowledged, opened] = await Promise.all([
-    timed(link.client.getMap(`notes-${run}`).set('k', 1).server),
-    timed(synced(link.client, small)),
-  ]);
-  return `whole after ${await whole}, a write ${acknowledged}, a small map ${opened}; ${link.connections} connections`;
+  const meanwhile = await writeAndOpen(link.client);
+  return `whole after ${await whole}, ${meanwhile}; ${link.connections} connections`;
 }
 
 async function upload(kbitPerSecond, roundTripMs) {
@@ -93,13 +101,29 @@ async function outrun(kbitPerSecond, roundTripMs) {
       near.getMap(busy.name).set(`k${writes % busy.keys}`, noise(busy.bytes, 0, writes));
     }
   }, 10);
+  const meanwhile = sleep(15_000).then(() => writeAndOpen(link.client));
   await sleep(60_000);
   await filled('quiet', quiet.keys, quiet.bytes, 1);
   const startMs = performance.now();
   const tookMs = () => performance.now() - startMs;
   while (holds(link.client, quiet, 1) < quiet.keys && tookMs() < 100_000) await sleep(500);
   const there = `${holds(link.client, quiet, 1)} of ${quiet.keys} changes of a quiet map`;
-  return `${there} after ${Math.round(tookMs() / 1_000)} s; ${link.connections} connections`;
+  return `${there} after ${Math.round(tookMs() / 1_000)} s, ${await meanwhile}; ${link.connections} connections`;
+}
+
+/** Fifty entries change twenty times a second each, as cursors or prices do. */
+async function follow(bytes, kbitPerSecond, roundTripMs) {
+  const link = await behind(kbitPerSecond, roundTripMs);
+  const map = await filled('hot', 50, bytes);
+  await synced(link.client, map);
+  let version = 0;
+  const changes = setInterval(() => filled('hot', map.keys, bytes, ++version), 50);
+  await sleep(20_000);
+  const meanwhile = writeAndOpen(link.client);
+  await sleep(10_000);
+  clearInterval(changes);
+  const last = await timed(until(() => holds(link.client, map, version) === map.keys));
+  return `the last ones after ${last}, ${await meanwhile}; ${link.connections} connections`;
 }
 
 const tell = async (what, result) => console.log(`${what}: ${await result}`);
@@ -110,5 +134,6 @@ await Promise.all([
   tell('one entry of 250 kB, 50 kbit/s, 400 ms', download(single, 50, 400)),
   tell('250 kB up, 50 kbit/s, 400 ms', upload(50, 400)),
   tell('changes of 8 Mbit/s, 1.6 Mbit/s, 150 ms', outrun(1_600, 150)),
+  tell('changes of 4 Mbit/s to 50 entries, 1.6 Mbit/s, 150 ms', follow(500, 1_600, 150)),
 ]);
 process.exit();

@@ -129,6 +129,7 @@ const SCHEMAS: Schemas = {
   KEYS: [26, { subId: uint, map, partition, depth, width, prefixes }],
   CELLS: [27, { subId: uint, map, partition, depth, width, prefixes, block }],
   NODES: [28, { urls: list(text) }],
+  LAG: [29, { lags: boolean }],
 };
 
 interface AnySchema {

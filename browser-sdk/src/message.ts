@@ -196,6 +196,12 @@ export interface Nodes {
   readonly urls: readonly string[];
 }
 
+/** Live changes have waited at the server for seconds, or the last of those have been sent. */
+export interface Lag {
+  readonly type: 'LAG';
+  readonly lags: boolean;
+}
+
 export interface ErrorMessage {
   readonly type: 'ERROR';
   readonly code: WireCode;
@@ -225,6 +231,7 @@ export type ServerMessage =
   | Keys
   | Cells
   | Nodes
+  | Lag
   | ErrorMessage
   | Ping
   | Pong;

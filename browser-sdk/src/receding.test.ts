@@ -127,6 +127,26 @@ describe('what a client was shown and the next replica does not have yet', () =>
     expect(replica.get(KEY)).toBe(1);
   });
 
+  it.each([
+    ['two minutes are over', () => vi.advanceTimersByTime(60_000)],
+    ['the server says so', () => subscriptions.handle({ type: 'LAG', lags: false })],
+    [
+      'it connects anew',
+      () => {
+        subscriptions.goOffline();
+        subscriptions.goLive();
+      },
+    ],
+  ])('stays while changes lag, until %s', async (_, end) => {
+    await move('map', value(2, NEW), value(1, OLD));
+    subscriptions.handle({ type: 'LAG', lags: true });
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(replica.get(KEY)).toBe(2);
+    end();
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(replica.get(KEY)).toBe(1);
+  });
+
   it('gives way at once to what is newer there', async () => {
     await move('map', value(2, NEW), value(3, NEW + 1));
     expect(replica.get(KEY)).toBe(3);
@@ -175,3 +195,31 @@ describe('what is added to a counter of which the replica has less', () => {
     );
   });
 });
+
+it.each([
+  ['before', false, 10_000],
+  ['meanwhile', true, 70_000],
+])(
+  'a selection opened %s shows what the server has taken while changes lag',
+  (when, lags, goneWithinMs) => {
+    let nowMs = 0;
+    const part = new Replica(
+      'm?{"a":1}',
+      'map',
+      () => nowMs,
+      () => {},
+    );
+    if (when === 'before') subscriptions.add(part);
+    subscriptions.handle({ type: 'LAG', lags: true });
+    if (when === 'meanwhile') subscriptions.add(part);
+    part.setStatus('synced');
+    part.take(KEY, fields);
+    nowMs += 60_000;
+    part.expire();
+    expect(part.get(KEY)).toEqual({ a: 1 });
+    subscriptions.handle({ type: 'LAG', lags });
+    nowMs += goneWithinMs;
+    part.expire();
+    expect(part.get(KEY)).toBeUndefined();
+  },
+);

@@ -5,6 +5,8 @@ import { nameOf } from './stamp.ts';
 
 /** Long enough for the replicas of a partition to bring each other up to date. */
 const SHOWN_FOR_MS = 10_000;
+/** So much longer while changes wait at the server, which they may for good. */
+export const LAG_MS_MAX = 120_000;
 
 interface Shown {
   readonly replica: Replica;
@@ -18,6 +20,8 @@ interface Shown {
  * reached two others of three. It is shown on for a while, so that nobody reads less than before.
  */
 export class Receding {
+  /** Changes wait at the server, and it may be among them. */
+  lags = false;
   readonly #writer: string;
   /** The oldest first. */
   readonly #shown: Set<Shown> = new Set();
@@ -61,14 +65,15 @@ export class Receding {
   }
 
   #drop(): void {
-    const nowMs = performance.now();
+    const nowMs = performance.now() - (this.lags ? LAG_MS_MAX : 0);
     for (const shown of this.#shown) {
       if (shown.untilMs > nowMs) break;
       this.#shown.delete(shown);
       shown.replica.removePending(shown.key, shown.delta, false);
     }
     const [next] = this.#shown;
-    this.#timer = next && setTimeout(() => this.#drop(), next.untilMs - nowMs);
+    this.#timer =
+      next && setTimeout(() => this.#drop(), Math.min(next.untilMs - nowMs, SHOWN_FOR_MS));
   }
 }
 

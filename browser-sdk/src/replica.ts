@@ -49,6 +49,8 @@ export class Replica {
   status: MapStatus = 'loading';
   error: TopGunError | undefined;
   size = 0;
+  /** Changes wait at the server. */
+  lags = false;
 
   readonly #onTouched: (replica: Replica) => void;
   readonly #pending: Map<string, Set<PendingDelta>> = new Map();
@@ -258,7 +260,7 @@ export class Replica {
       this.size += this.expiries.has(key) ? 1 : -1;
       this.#touch(key);
     }
-    for (const key of this.#untold.take(nowMs, this.status !== 'synced')) {
+    for (const key of this.#untold.take(nowMs, this.status !== 'synced', this.lags)) {
       if (this.#untold.keptIn.delete(partitionOf(key))) this.dirty.add(partitionOf(key));
       this.refresh(key);
     }

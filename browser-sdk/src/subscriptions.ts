@@ -73,6 +73,7 @@ export class Subscriptions {
     const subscription = { subId, replica, repairs: new Map(), isSent: false };
     this.#subscriptions.set(subId, subscription);
     this.#byMap.set(replica.name, replica);
+    replica.lags = this.#receding.lags;
     if (this.#isLive) this.#send([subscribe(subscription)]);
   }
 
@@ -95,6 +96,7 @@ export class Subscriptions {
 
   goLive({ frameBytesMax }: Limits = DEFAULT_LIMITS): void {
     this.#isLive = true;
+    this.#onLag(false);
     this.#receding.resume();
     this.#stores.clear();
     this.#frontiers.clear();
@@ -153,9 +155,17 @@ export class Subscriptions {
       case 'FRONTIER':
         this.#onFrontier(message);
         break;
+      case 'LAG':
+        this.#onLag(message.lags);
+        break;
       case 'ERROR':
         this.#onError(message);
     }
+  }
+
+  #onLag(lags: boolean): void {
+    this.#receding.lags = lags;
+    for (const replica of this.#byMap.values()) replica.lags = lags;
   }
 
   #onSnapshot({ subId, partition, ref, seq, more, block, frontierMs }: Snapshot): void {

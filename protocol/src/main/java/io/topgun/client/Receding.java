@@ -17,10 +17,14 @@ import java.util.function.LongSupplier;
 final class Receding {
     /** Long enough for the replicas of a partition to bring each other up to date. */
     private static final long SHOWN_FOR_MS = 10_000;
+    /** A lag may last for good, and all that is written meanwhile would be kept. */
+    private static final long LAG_MS_MAX = 120_000;
 
     private final LongSupplier elapsedMs;
     /** The latest of an entry first. */
     private final Map<Entry, Deque<Shown>> all = new LinkedHashMap<>();
+
+    private boolean lags;
 
     private static final class Shown implements Replica.Delta {
         final Cell cell;
@@ -76,6 +80,11 @@ final class Receding {
         ofEntry.addFirst(shown);
     }
 
+    /** Whether changes wait at the server. */
+    void onLag(boolean lagsNow) {
+        lags = lagsNow;
+    }
+
     /** Takes from view what has been there for long enough. */
     void drop() {
         long nowMs = elapsedMs.getAsLong();
@@ -83,13 +92,13 @@ final class Receding {
         all.values().removeIf(Deque::isEmpty);
     }
 
-    private static void drop(Replica replica, String key, Deque<Shown> ofEntry, long nowMs) {
+    private void drop(Replica replica, String key, Deque<Shown> ofEntry, long nowMs) {
         if (replica.isBehind()) {
             // No server could have sent it, and the next one has all the time again.
             ofEntry.forEach(shown -> shown.untilMs = nowMs + SHOWN_FOR_MS);
         }
         int before = ofEntry.size();
-        while (!ofEntry.isEmpty() && ofEntry.getLast().untilMs <= nowMs) {
+        while (!ofEntry.isEmpty() && ofEntry.getLast().untilMs + (lags ? LAG_MS_MAX : 0) <= nowMs) {
             replica.lift(key, ofEntry.removeLast());
         }
         if (ofEntry.size() < before) {

@@ -95,6 +95,7 @@ final class Subscriptions {
 
     /** What to send first on a new connection. */
     List<Message> goLive() {
+        receding.onLag(false);
         stores.clear();
         frontiers.clear();
         return subscriptions.values().stream().map(Subscriptions::subscribe).toList();
@@ -145,6 +146,7 @@ final class Subscriptions {
             case Message.Snapshot snapshot -> onSnapshot(snapshot);
             case Message.Delta delta -> onDelta(delta);
             case Message.Synced synced -> find(synced.subId()).ifPresent(this::onSynced);
+            case Message.Lag lag -> receding.onLag(lag.lags());
             case Message.Frontier frontier -> onFrontier(frontier);
             case Message.Digest digest ->
                 find(digest.subId()).ifPresent(subscription -> onDigest(subscription, digest));

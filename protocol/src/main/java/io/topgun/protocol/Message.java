@@ -167,6 +167,9 @@ public sealed interface Message {
         }
     }
 
+    /** Live changes have waited at the server for seconds, so that answers come long before them; or the last of those have been sent. */
+    record Lag(boolean lags) implements Message {}
+
     /** What went wrong, and with which subscription, if with one. */
     @SuppressWarnings("AvoidCommonTypeNames") // the name on the wire
     record Error(ErrorCode code, String text, OptionalLong about) implements Message {}

@@ -30,11 +30,26 @@ public final class MessageCodec {
     static final int KEYS = 26;
     static final int CELLS = 27;
     static final int NODES = 28;
+    static final int LAG = 29;
 
     /** Messages of one frame: so many small ones must not cost much more than the frame itself. */
     private static final int MESSAGES_MAX = 65_536;
 
     private MessageCodec() {}
+
+    /** Least number of elements behind the type; -1 for an unknown type. */
+    static int elementsMin(long type) {
+        return switch ((int) Math.max(-1, Math.min(type, 32))) {
+            case UNSUBSCRIBE, PING, SYNCED, NODES, LAG -> 1;
+            case PONG -> 2;
+            case OPS, SUBSCRIBE, STORE, ERROR -> 3;
+            case ACK, DELTA, FRONTIER -> 4;
+            case FETCH -> 5;
+            case HELLO, SNAPSHOT, BUCKETS, PICK, KEYS -> 6;
+            case WELCOME, DIGEST, CELLS -> 7;
+            default -> -1;
+        };
+    }
 
     public static byte[] encode(Message message) {
         CborWriter out = new CborWriter();

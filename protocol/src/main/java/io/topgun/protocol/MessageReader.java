@@ -40,7 +40,7 @@ final class MessageReader {
             throw ProtocolException.malformed("Message without a type");
         }
         long type = in.safeInteger();
-        int known = known(type);
+        int known = MessageCodec.elementsMin(type);
         if (length <= known) {
             throw ProtocolException.malformed("Message " + type + " of " + length + " elements");
         }
@@ -63,24 +63,6 @@ final class MessageReader {
     /** Whether there is an optional element that has not been read; the caller reads it. */
     private boolean hasOptional() {
         return more-- > 0;
-    }
-
-    /** Least number of elements behind the type; -1 for an unknown type. */
-    private static int known(long type) {
-        return switch ((int) Math.max(-1, Math.min(type, 32))) {
-            case MessageCodec.UNSUBSCRIBE, MessageCodec.PING, MessageCodec.SYNCED, MessageCodec.NODES -> 1;
-            case MessageCodec.PONG -> 2;
-            case MessageCodec.OPS, MessageCodec.SUBSCRIBE, MessageCodec.STORE, MessageCodec.ERROR -> 3;
-            case MessageCodec.ACK, MessageCodec.DELTA, MessageCodec.FRONTIER -> 4;
-            case MessageCodec.FETCH -> 5;
-            case MessageCodec.HELLO,
-                    MessageCodec.SNAPSHOT,
-                    MessageCodec.BUCKETS,
-                    MessageCodec.PICK,
-                    MessageCodec.KEYS -> 6;
-            case MessageCodec.WELCOME, MessageCodec.DIGEST, MessageCodec.CELLS -> 7;
-            default -> -1;
-        };
     }
 
     private Message body(int type) {
@@ -107,6 +89,7 @@ final class MessageReader {
             case MessageCodec.KEYS -> keys();
             case MessageCodec.CELLS -> cells();
             case MessageCodec.NODES -> nodes();
+            case MessageCodec.LAG -> new Message.Lag(in.bool());
             default -> error();
         };
     }

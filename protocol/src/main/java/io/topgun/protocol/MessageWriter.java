@@ -55,6 +55,7 @@ final class MessageWriter {
                 head(MessageCodec.NODES, 1).array(m.urls().size());
                 m.urls().forEach(out::text);
             }
+            case Message.Lag m -> head(MessageCodec.LAG, 1).bool(m.lags());
             case Message.Unknown m -> throw new IllegalArgumentException("Not to be sent: " + m);
             case Message.Refused m -> throw new IllegalArgumentException("Not to be sent: " + m);
         }

@@ -13,10 +13,13 @@ import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Limits;
+import io.topgun.protocol.Message;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecedingTest {
     private static final String KEY = "k";
@@ -46,6 +49,26 @@ class RecedingTest {
         receding.drop();
         assertEquals(Optional.of(SHOWN), replica.cell(KEY));
         elapsedMs = 10_000;
+        receding.drop();
+        assertEquals(Optional.empty(), replica.cell(KEY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"its end", "a new connection", "two minutes"})
+    void shouldShowItOnWhileChangesLag(String until) {
+        Subscriptions subscriptions = new Subscriptions(receding);
+        lose(0);
+        replica.complete();
+        subscriptions.on(new Message.Lag(true));
+        elapsedMs = 60_000;
+        receding.drop();
+        assertEquals(Optional.of(SHOWN), replica.cell(KEY));
+
+        switch (until) {
+            case "its end" -> subscriptions.on(new Message.Lag(false));
+            case "a new connection" -> subscriptions.goLive();
+            default -> elapsedMs = 130_000;
+        }
         receding.drop();
         assertEquals(Optional.empty(), replica.cell(KEY));
     }

@@ -77,6 +77,7 @@ final class MessageJson {
                 json.put("seq", m.seq()).put("more", m.more()).set("block", block(m.entries()));
                 frontier(json, m.frontierMs());
             }
+            case Message.Lag m -> json.put("lags", m.lags());
             case Message.Synced m -> json.put("subId", m.subId());
             case Message.Delta m -> {
                 json.put("partition", m.partition()).put("ref", m.ref()).put("seq", m.seq());

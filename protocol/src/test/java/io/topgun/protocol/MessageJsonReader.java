@@ -56,6 +56,7 @@ record MessageJsonReader(JsonNode json) {
                         json.get("more").booleanValue(),
                         in.block(),
                         in.frontier());
+            case "LAG" -> new Message.Lag(json.get("lags").booleanValue());
             case "SYNCED" -> new Message.Synced(in.big("subId"));
             case "DELTA" -> new Message.Delta(in.number("partition"), in.number("ref"), in.big("seq"), in.block());
             case "DIGEST" ->

@@ -107,6 +107,7 @@ final class Exchange implements Link.Handler {
             }
             case Message.Ping ping -> Optional.of(new Message.Pong(ping.id(), System.currentTimeMillis()));
             case Message.Store store -> Optional.empty();
+            case Message.Lag lag -> Optional.empty();
             case Message.Nodes nodes -> Optional.empty();
             case Message.Frontier frontier -> Optional.empty();
             default -> repair(message);

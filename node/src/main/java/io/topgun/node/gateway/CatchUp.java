@@ -42,6 +42,7 @@ final class CatchUp {
     private final long peekBytesMin;
     private int peeksLeft = PEEKS_FIRST;
     private long turnBytes;
+    private boolean isFirstTurn = true;
     private int next;
     private int left = Partitions.COUNT;
 
@@ -151,12 +152,17 @@ final class CatchUp {
                 && chunk.next().seq() == position.seq();
     }
 
-    /** It is told this while others wait; whether these come first now. */
-    boolean isTurnOver(ReadReply told) {
+    /** It is told this; gives whether its turn is over. */
+    boolean spendTurn(ReadReply told) {
         turnBytes += told.approximateBytes();
         boolean isOver = turnBytes >= TURN_BYTES;
         turnBytes = isOver ? 0 : turnBytes;
+        isFirstTurn &= !isOver;
         return isOver;
+    }
+
+    boolean isFirstTurn() {
+        return isFirstTurn;
     }
 
     /** A partition was read to its end, or is as the client left it. */

@@ -61,7 +61,7 @@ final class Outbox {
     private int sharedSnapshots;
     private long sharedBytes;
     private boolean isToMerge;
-    /** By the last frame. They go behind all messages, so they would for as long as these are added faster than frames leave. */
+    /** Changes go behind all messages, and got little of the last frame: so it would be while these are added faster than frames leave. */
     private boolean wereChangesPassedOver;
 
     private boolean closing;
@@ -270,9 +270,18 @@ final class Outbox {
         return !behind.isEmpty() || !readAgain.isEmpty();
     }
 
+    /** Whether any wait, or were let go, as they are when it closes. */
+    boolean owesChanges() {
+        return hasChangesToSend() || isBehind() || closing;
+    }
+
+    /** The changes that wait have had their share of the link, so it would not help them to read less. */
+    void letReadsPass() {
+        wereChangesPassedOver = false;
+    }
+
     /** The next frame as {@link #poll} gives it, but that live changes go on waiting for the link. */
     Optional<Payload> pollMessages() {
-        merge();
         return messages.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Payload.of(frameOfMessages().toByteArray()));
@@ -287,9 +296,8 @@ final class Outbox {
         if (areLargeAndOfFewKeys()) {
             merge();
         }
-        long waitingBytes = deltaBytes;
         Payload frame = isWholeNext(maps) ? frameWithWhole(maps) : frameWithSplit(maps);
-        wereChangesPassedOver = deltaBytes == waitingBytes && hasChangesToSend();
+        wereChangesPassedOver = frame.liveBytes() < frame.bytes() / 2 && hasChangesToSend();
         return Optional.of(frame);
     }
 
@@ -318,18 +326,21 @@ final class Outbox {
 
     private Payload frameWithWhole(Set<String> maps) {
         List<byte[]> pieces = new ArrayList<>();
-        pieces.add(messages.isEmpty() ? takeWhole().bytes() : frameOfMessages().toByteArray());
+        boolean hasMessages = !messages.isEmpty();
+        pieces.add(hasMessages ? frameOfMessages().toByteArray() : takeWhole().bytes());
         int bytes = pieces.getFirst().length;
+        int messageBytes = hasMessages ? bytes : 0;
         while (isWholeNext(maps) && bytes + whole.element().bytes().length <= frameBytes.getAsInt()) {
             pieces.add(takeWhole().bytes());
             bytes += pieces.getLast().length;
         }
-        return new Payload(pieces, bytes);
+        return new Payload(pieces, bytes, bytes - messageBytes);
     }
 
     private Payload frameWithSplit(Set<String> maps) {
         split();
         CborWriter frame = frameOfMessages();
+        int messageBytes = frame.size();
         Iterator<Map.Entry<Integer, List<SharedDelta>>> waiting =
                 deltas.entrySet().iterator();
         while (waiting.hasNext() && frame.size() < frameBytes.getAsInt()) {
@@ -340,7 +351,7 @@ final class Outbox {
             }
         }
         isToMerge &= !deltas.isEmpty();
-        return Payload.of(frame.toByteArray());
+        return new Payload(List.of(frame.toByteArray()), frame.size(), frame.size() - messageBytes);
     }
 
     private void write(List<SharedDelta> changes, Set<String> maps, CborWriter frame) {

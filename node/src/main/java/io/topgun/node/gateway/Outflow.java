@@ -6,18 +6,15 @@ import io.topgun.protocol.MessageCodec;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Writes the frames of a {@link Session} in their order, with the probes of its {@link Pace} between them. Only what counts for that pace is
- * compressed, so live changes are only beside an answer, if they are large, or have outrun the link: each subscriber would cost that.
- */
+/** Writes the frames of a {@link Session} in their order, with the probes of its {@link Pace} between them. */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails is told by the channel going down
 final class Outflow {
     private final ChannelHandlerContext context;
     private final Session session;
     private final Predicate<Payload> compressor;
     private Optional<byte[]> ping = Optional.empty();
-    /** Of the frame that the compressor has taken; 0 if there is none. */
-    private int takenBytes;
+    /** The frame that the compressor has. */
+    private Optional<Payload> taken = Optional.empty();
 
     private Optional<Payload> compressed = Optional.empty();
 
@@ -43,7 +40,7 @@ final class Outflow {
     }
 
     private boolean isCompressing() {
-        return takenBytes > 0;
+        return taken.isPresent();
     }
 
     /** Writes the next frame; false if there is none now. */
@@ -64,18 +61,23 @@ final class Outflow {
     }
 
     private boolean sendNext() {
-        Pace pace = session.pace();
-        long countedBefore = pace.sentBytes();
         Optional<Payload> frame = session.poll();
         if (frame.isEmpty()) {
             return false;
         }
-        if (pace.sentBytes() > countedBefore && pace.isSlow() && compressor.test(frame.get())) {
-            takenBytes = frame.get().bytes();
+        if (isWorthCompressing(frame.get()) && compressor.test(frame.get())) {
+            taken = frame;
             return false;
         }
         write(frame.get());
         return true;
+    }
+
+    /** Not live changes that a link carries with ease: each of their subscribers would cost that. */
+    private boolean isWorthCompressing(Payload frame) {
+        Pace pace = session.pace();
+        return pace.isSlow()
+                && (frame.liveBytes() < frame.bytes() || session.hasOutrunLink() || pace.isLarge(frame.bytes()));
     }
 
     private boolean sendCompressed() {
@@ -83,8 +85,8 @@ final class Outflow {
             return false;
         }
         Payload frame = compressed.get();
-        session.pace().compressed(takenBytes, frame.bytes());
-        takenBytes = 0;
+        session.pace().compressed(taken.orElseThrow(), frame.bytes());
+        taken = Optional.empty();
         compressed = Optional.empty();
         write(frame);
         return true;

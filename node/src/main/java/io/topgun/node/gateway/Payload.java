@@ -8,10 +8,11 @@ import java.util.List;
  * quarter of its time.
  *
  * @param bytes of all pieces
+ * @param liveBytes those of them that are live changes
  */
-record Payload(List<byte[]> pieces, int bytes) {
+record Payload(List<byte[]> pieces, int bytes, int liveBytes) {
     static Payload of(byte[] messages) {
-        return new Payload(List.of(messages), messages.length);
+        return new Payload(List.of(messages), messages.length, 0);
     }
 
     byte[] joined() {

@@ -34,7 +34,27 @@ final class Questions {
     /** Why something is asked. */
     sealed interface Purpose {
         /** What a slow socket made us let go, or another source brings; the client stands at the change {@code clientSeq}. */
-        record Behind(Set<String> maps, Cursor from, long clientSeq) implements Purpose {}
+        record Behind(Set<String> maps, Cursor from, long clientSeq) implements Purpose {
+            /** Among what was let go there may have been a FRONTIER: who is cut off in front of it states no position behind it. */
+            Behind after(ReadReply.Chunk chunk) {
+                return new Behind(
+                        maps,
+                        chunk.next(),
+                        chunk.frontierMs() > 0 ? clientSeq : chunk.next().seq());
+            }
+
+            List<Message> toMessages(ReadReply.Chunk chunk, int ref) {
+                int partition = chunk.partition();
+                Message delta = new Message.Delta(partition, ref, after(chunk).clientSeq(), chunk.entries());
+                if (chunk.frontierMs() <= 0) {
+                    return List.of(delta);
+                }
+                // Also before, or what was removed and forgotten would outrank what is there now as another kind.
+                Message before = new Message.Frontier(partition, ref, clientSeq, chunk.frontierMs());
+                Message end = new Message.Frontier(partition, ref, chunk.next().seq(), chunk.frontierMs());
+                return chunk.more() ? List.of(before, delta) : List.of(before, delta, end);
+            }
+        }
 
         /** A subscription catches up; by a peek of so many bytes, unless that is 0. */
         record Begin(CatchUp catchUp, Cursor from, int peekBytes) implements Purpose {

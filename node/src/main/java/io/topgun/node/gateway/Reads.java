@@ -30,6 +30,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class Reads {
     private static final int KINDS = 4;
+    /** Of subscriptions whose first turns go before what was let go. */
+    private static final int PREFERRED_MAX = 8;
 
     private final Pace pace;
     private final ReadWindow window;
@@ -207,23 +209,12 @@ final class Reads {
             askBehind(partition, behind.from(), behind.clientSeq());
             return;
         }
-        // Among what was let go there may have been a FRONTIER.
-        // Who is cut off in front of it states no position behind it.
-        boolean pruned = chunk.frontierMs() > 0;
-        long seq = pruned ? behind.clientSeq() : chunk.next().seq();
-        if (pruned) {
-            // Also before, or what was removed and forgotten would outrank what is there now as another kind.
-            outbox.add(new Message.Frontier(partition, ref, seq, chunk.frontierMs()));
-        }
-        outbox.add(new Message.Delta(partition, ref, seq, chunk.entries()));
+        behind.toMessages(chunk, ref).forEach(outbox::add);
         if (chunk.more()) {
-            questions.hold(new Question(partition, new Purpose.Behind(behind.maps(), chunk.next(), seq)));
-            return;
+            questions.hold(new Question(partition, behind.after(chunk)));
+        } else {
+            readAgainDone(partition);
         }
-        if (pruned) {
-            outbox.add(new Message.Frontier(partition, ref, chunk.next().seq(), chunk.frontierMs()));
-        }
-        readAgainDone(partition);
     }
 
     private long tag(long subId) {
@@ -262,8 +253,8 @@ final class Reads {
     void readOn() {
         for (int idle = 0; idle < KINDS && mayRead(); turn = (turn + 1) % KINDS) {
             boolean hasAsked = switch (turn) {
-                case 0 -> readBehind();
-                case 1 -> readOnBehind();
+                case 0 -> readFirstTurn() || readBehind();
+                case 1 -> readFirstTurn() || readOnBehind();
                 // What a new source answers before its digests is dropped, and would keep the place of their question.
                 case 2 -> (!unannounced.isEmpty() && readBehind()) || readFetched();
                 default -> readToBegin();
@@ -285,7 +276,7 @@ final class Reads {
     }
 
     /** Whether enough is on its way. While too many FETCHes wait the socket is not read, so no answer to a probe would be. */
-    boolean awaitProbe() {
+    private boolean awaitProbe() {
         return !pace.isOpen() && !isFull();
     }
 
@@ -309,6 +300,14 @@ final class Reads {
         Optional<Question> fetch = fetches.take();
         fetch.ifPresent(this::ask);
         return fetch.isPresent();
+    }
+
+    /** What was let go has large answers, and over a full link a small map would wait for one with each of its own. */
+    private boolean readFirstTurn() {
+        return pace.wasFull()
+                && outbox.isBehind()
+                && catchingUp.size() <= PREFERRED_MAX
+                && List.copyOf(catchingUp.values()).stream().anyMatch(one -> one.isFirstTurn() && readOn(one));
     }
 
     private boolean readToBegin() {
@@ -379,7 +378,7 @@ final class Reads {
     }
 
     private void endTurnIfOver(CatchUp catchUp, ReadReply told) {
-        if (catchingUp.size() > 1 && catchUp.isTurnOver(told)) {
+        if ((catchingUp.size() > 1 || catchUp.isFirstTurn()) && catchUp.spendTurn(told)) {
             catchingUp.putLast(tag(catchUp.subId()), catchUp);
         }
     }

@@ -51,6 +51,7 @@ final class Session {
     private final OpsInFlight inFlight;
     private final Pace pace;
     private final Outbox outbox;
+    private final HeldChanges held;
     private final Reads reads;
     private final Subscriptions subscriptions = new Subscriptions();
     private final BitSet toldStores = new BitSet();
@@ -73,6 +74,7 @@ final class Session {
         this.inFlight = new OpsInFlight(grid, ports.whenDone());
         this.pace = new Pace(settings.frameBytes(), settings.chunkBytes(), wallMs);
         this.outbox = new Outbox(pace::frameBytes, settings.outboxBytesMax(), metrics::overflowed);
+        this.held = new HeldChanges(pace, outbox, wallMs);
         this.reads = new Reads(settings.readsMax(), pace, grid, outbox, subscriptions, ports);
     }
 
@@ -106,16 +108,14 @@ final class Session {
         if (closing.isEmpty() && outbox.mayGather() && pace.mayGather() && reads.awaitAnswersOfThisNode()) {
             return Optional.empty();
         }
-        // To probe for live changes would cost every subscriber: they count once they have outrun its link.
-        boolean isBehind = outbox.isBehind();
-        boolean isPaced = isBehind || outbox.messageCount() > 0;
-        Optional<Payload> frame =
-                isBehind && reads.awaitProbe() ? outbox.pollMessages() : outbox.poll(subscriptions.told());
-        int bytes = frame.isPresent() ? frame.get().bytes() : 0;
-        pace.sent(isPaced || pace.isLarge(bytes) ? bytes : 0);
+        Optional<Payload> frame = held.poll(subscriptions.told(), acceptsInput());
         reads.readOn();
         // What is read without a question has no answer that would wake the connection.
         return frame.isEmpty() && outbox.messageCount() > 0 ? poll() : frame;
+    }
+
+    boolean hasOutrunLink() {
+        return held.hasOutrunLink();
     }
 
     Pace pace() {
@@ -123,7 +123,7 @@ final class Session {
     }
 
     void onProbeAnswered(long number) {
-        pace.arrived(number);
+        held.onProbeAnswered(number);
         reads.readOn();
     }
 
@@ -174,6 +174,7 @@ final class Session {
             case Message.Keys m -> unexpected(m);
             case Message.Cells m -> unexpected(m);
             case Message.Nodes m -> unexpected(m);
+            case Message.Lag m -> unexpected(m);
         }
     }
 

@@ -28,7 +28,7 @@ class CompressorTest {
 
     @Test
     void shouldMakeOneZlibStreamOfAllPieces() throws IOException {
-        Payload frame = new Payload(List.of(text("one"), text("two")), 12_000);
+        Payload frame = new Payload(List.of(text("one"), text("two")), 12_000, 0);
 
         assertTrue(compressor.offer(frame, done::add));
 
@@ -43,7 +43,7 @@ class CompressorTest {
     void shouldGiveAFrameBackWhenLittleIsSaved() {
         byte[] noise = new byte[20_000];
         new Random(1).nextBytes(noise);
-        Payload frame = new Payload(List.of(noise, text("a")), 22_000);
+        Payload frame = new Payload(List.of(noise, text("a")), 22_000, 0);
 
         assertTrue(compressor.offer(frame, done::add));
 

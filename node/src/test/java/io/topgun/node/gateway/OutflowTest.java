@@ -90,6 +90,27 @@ class OutflowTest {
         assertEquals(List.of("compressed", "plain"), sent());
     }
 
+    @Test
+    void shouldCompressLiveChangesThatHaveOutrunTheLinkAndCountThemSo() {
+        peer.subscribed(2, "large");
+        peer.fillLink();
+        Entry large = Changes.entry("large", "k".repeat(1_000), 1);
+        for (int partition = 0; partition < 60; partition++) {
+            peer.session.onChanges(Changes.frame(Changes.change(partition, 1, large)));
+        }
+
+        peer.drainLink();
+
+        List<String> sent = new ArrayList<>(sent());
+        while (sent.size() < taken.size()) {
+            outflow.onCompressed(COMPRESSED);
+            sent.addAll(sent());
+        }
+        assertTrue(taken.stream().mapToInt(Payload::bytes).sum() > 60_000, sent.toString());
+        peer.session.onChanges(Changes.frame(Changes.change(0, 2, large)));
+        assertEquals(List.of("plain"), sent());
+    }
+
     /** Replicas answer with a frame's worth each, sooner than the compressor is done with one; returns what was sent. */
     private List<String> loadFor(int frames) {
         List<String> sent = new ArrayList<>();
@@ -109,7 +130,7 @@ class OutflowTest {
     }
 
     private void beginToLoadWithWindowOf(int bytes) {
-        pace.sent(bytes);
+        pace.sent(bytes, 0);
         probeTakes(2_000);
         peer.subscribe(2, List.of("large"), Map.of());
     }
@@ -156,15 +177,15 @@ class OutflowTest {
     @Test
     void shouldCountWhatGoesOverTheLinkAndProbeBehindIt() {
         probeTakes(200);
+        long before = pace.probe();
         peer.receive(new Message.Ping(1));
-        long before = pace.sentBytes();
         assertEquals(List.of(), sent());
-        pace.sent(1 << 20);
+        pace.sent(1 << 20, 0);
         assertEquals(List.of(), sent());
 
         outflow.onCompressed(COMPRESSED);
 
         assertEquals(List.of("compressed", "PingWebSocketFrame"), sent());
-        assertEquals(before + (1 << 20) + COMPRESSED.bytes(), pace.sentBytes());
+        assertEquals(before + (1 << 20) + COMPRESSED.bytes(), pace.probe());
     }
 }

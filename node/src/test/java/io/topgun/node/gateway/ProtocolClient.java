@@ -107,6 +107,7 @@ final class ProtocolClient {
             case Message.Delta delta -> onDelta(delta, parts.get(delta.partition()));
             case Message.Digest digest -> onDigest(digest, parts.get(digest.partition()));
             case Message.Buckets fetched -> onFetched(fetched, parts.get(fetched.partition()));
+            case Message.Lag lag -> {}
             case Message.Synced done -> onSynced();
             default -> throw new AssertionError("not part of this: " + message);
         }

@@ -63,6 +63,8 @@ final class SessionPeer {
     /** What the client does with a probe. */
     LongConsumer probed = number -> session().onProbeAnswered(number);
 
+    private final List<Long> unanswered = new ArrayList<>();
+
     /** Whether the log of a partition ends with a change. */
     @FunctionalInterface
     interface Ends {
@@ -183,11 +185,35 @@ final class SessionPeer {
         return new Source(new NodeId("other", 1), 78, 5, 1, epoch);
     }
 
-    /** The messages of the next frame. */
-    List<Message> poll() {
+    /** The link turns out slow, changes fill it, and no probe is answered any more. */
+    void fillLink() {
+        Pace pace = session.pace();
+        unanswered.add(pace.probe());
+        drainLink();
+        probed = unanswered::add;
+        while (pace.takesChanges()) {
+            pace.sent(1_000, 1_000);
+        }
+    }
+
+    /** The probes that the session has sent since are answered, late, and the next ones at once. */
+    void drainLink() {
+        probeIfDue();
+        nowMs += 2_000;
+        probed = session::onProbeAnswered;
+        unanswered.forEach(probed::accept);
+        unanswered.clear();
+    }
+
+    private void probeIfDue() {
         if (session.pace().isProbeDue()) {
             probed.accept(session.pace().probe());
         }
+    }
+
+    /** The messages of the next frame. */
+    List<Message> poll() {
+        probeIfDue();
         return Changes.messages(session.poll());
     }
 

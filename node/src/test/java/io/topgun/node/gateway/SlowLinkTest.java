@@ -138,6 +138,24 @@ class SlowLinkTest {
         assertEquals(Partitions.COUNT, partitionsTold());
     }
 
+    @Test
+    void shouldOpenASmallMapBeforeWhatWasLetGoIsReadAgainButNoLargeOne() {
+        changeAll();
+        serve();
+        answerProbe();
+        peer.subscribe(2, List.of("large"), Map.of());
+        peer.subscribe(3, List.of("small"), Map.of());
+        while (!isSynced(3)) {
+            answerProbe();
+        }
+        assertTrue(partitionsTold() < 80, partitionsTold() + " partitions");
+
+        while (partitionsTold() < 150) {
+            answerProbe();
+        }
+        assertFalse(isSynced(2));
+    }
+
     private long partitionsTold() {
         return got.stream()
                 .filter(Message.Delta.class::isInstance)
@@ -146,15 +164,106 @@ class SlowLinkTest {
                 .count();
     }
 
-    @Test
-    void shouldHoldLiveChangesBackOnlyOnceTheyHaveOutrunTheLink() {
-        for (seq = 1; seq <= 200; seq++) {
-            peer.session.onChanges(Changes.frame(Changes.change(0, seq, large("busy"))));
+    private void changeOneKey(int times) {
+        for (int i = 0; i < times; i++) {
+            peer.session.onChanges(Changes.frame(Changes.change(0, ++seq, Changes.entry("busy", "k", seq))));
             serve();
         }
-        assertEquals(200, count(Message.Delta.class));
-        assertTrue(probes.isEmpty());
+    }
 
+    @Test
+    void shouldMergeChangesThatWaitForTheLinkAndAnswerMeanwhile() {
+        peer.fillLink();
+        changeOneKey(20);
+        peer.receive(new Message.Ping(7));
+        serve();
+        assertEquals(List.of(new Message.Pong(7, peer.nowMs)), got);
+
+        peer.drainLink();
+
+        assertEquals(List.of(new Message.Delta(0, 0, 20, List.of(Changes.entry("busy", "k", 20)))), peer.pollAll());
+    }
+
+    @Test
+    void shouldTellThatChangesLagUntilTheLastHaveGone() {
+        peer.fillLink();
+        changeOneKey(1);
+        peer.nowMs += HeldChanges.TOLD_AFTER_MS - 1;
+        assertEquals(List.of(), peer.pollAll());
+        peer.nowMs++;
+        assertEquals(List.of(new Message.Lag(true)), peer.pollAll());
+
+        peer.drainLink();
+
+        Message change = new Message.Delta(0, 0, 1, List.of(Changes.entry("busy", "k", 1)));
+        assertEquals(List.of(change, new Message.Lag(false)), peer.pollAll());
+    }
+
+    @Test
+    void shouldNotEndALagByClosing() {
+        peer.fillLink();
+        changeOneKey(1);
+        peer.nowMs += HeldChanges.TOLD_AFTER_MS;
+        serve();
+
+        peer.session.close(WebSocketFrames.GOING_AWAY, "the node stops");
+        serve();
+
+        assertEquals(List.of(new Message.Lag(true)), got);
+    }
+
+    @Test
+    void shouldNotHoldChangesBackWhileNoAnswerToAProbeWouldBeRead() {
+        peer.fillLink();
+        IntStream.range(0, 500).forEach(i -> peer.receive(new Message.Fetch(1, "busy", 0, 0, List.of(0))));
+
+        peer.session.onChanges(Changes.frame(Changes.change(0, 1, large("busy"))));
+
+        assertEquals(List.of(new Message.Delta(0, 0, 1, List.of(large("busy")))), peer.pollAll());
+    }
+
+    /** To merge it for each of a crowd would take longer than to send it. */
+    @Test
+    void shouldNotMergeABurstThatWaitsForARoundTrip() {
+        changeOneKey(12_000);
+        assertTrue(got.size() > 5_000 && got.size() < 11_900, got.size() + " changes");
+
+        peer.nowMs += 100;
+        peer.session.onProbeAnswered(peer.session.pace().probe());
+        serve();
+
+        assertEquals(12_000, got.size());
+    }
+
+    @Test
+    void shouldOpenAMapWhileChangesWaitForTheLink() {
+        // Too large to go beside the answer, so reads hold back for it.
+        Entry entry = Changes.entry("busy", "k".repeat(50_000), 1);
+        peer.session.onChanges(Changes.frame(Changes.change(0, 1, entry)));
+        peer.receive(new Message.Ping(7));
+        assertEquals(List.of(new Message.Pong(7, peer.nowMs)), peer.poll());
+        peer.fillLink();
+
+        peer.subscribe(2, List.of("small"), Map.of());
+        serve();
+
+        assertTrue(isSynced(2));
+    }
+
+    @Test
+    void shouldNotHoldAFewChangesBackForALoad() {
+        peer.subscribe(2, List.of("large"), Map.of());
+        serve();
+        answerProbe();
+        assertFalse(peer.session.pace().isOpen());
+
+        changeOneKey(20);
+
+        assertEquals(20, count(Message.Delta.class));
+    }
+
+    @Test
+    void shouldHoldLaterChangesBackForThoseThatAreReadAgain() {
         changeAll();
         serve();
         got.clear();

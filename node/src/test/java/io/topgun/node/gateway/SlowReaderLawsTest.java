@@ -63,6 +63,9 @@ class SlowReaderLawsTest {
         /** The socket takes a frame. */
         record Poll() implements Step {}
 
+        /** Live changes wait for the link from now on, or no longer. */
+        record Link(boolean isOutrun) implements Step {}
+
         /** A replica answers one of the questions that wait, with this many changes at most. */
         record Answer(int which, int changes) implements Step {}
 
@@ -107,6 +110,7 @@ class SlowReaderLawsTest {
         /** It hears of a map that is closed only behind its next frame. */
         private final Set<String> mapsAtTheHub = new HashSet<>();
 
+        private int lagsTold;
         private long lastSubId;
         /** Whether the event loop comes to the session only by a step of its own. */
         boolean isLoopBehind;
@@ -168,6 +172,8 @@ class SlowReaderLawsTest {
                 }
                 case Step.Turn turn -> peer.loop.relieve();
                 case Step.Take take -> news.tell(peer.session);
+                case Step.Link link when link.isOutrun() -> peer.fillLink();
+                case Step.Link link -> peer.drainLink();
                 case Step.Poll poll -> peer.poll().forEach(this::onMessage);
                 case Step.Answer answer -> {
                     if (!peer.asked.isEmpty()) {
@@ -222,6 +228,7 @@ class SlowReaderLawsTest {
                     });
                 case Message.Frontier frontier -> copies.values().forEach(copy -> onFrontier(copy, frontier));
                 case Message.Synced done -> assertTrue(synced.add(done.subId()), "told twice");
+                case Message.Lag lag -> assertEquals(++lagsTold % 2 == 1, lag.lags());
                 default -> throw new AssertionError("not part of this: " + message);
             }
         }
@@ -261,6 +268,7 @@ class SlowReaderLawsTest {
 
         /** Everything comes to rest: all are told, answered and polled. */
         void settle() {
+            peer.drainLink();
             isLoopBehind = false;
             run(new Step.Turn(false));
             while (!untold.isEmpty()) {
@@ -294,6 +302,7 @@ class SlowReaderLawsTest {
                 Tuple.of(1, Arbitraries.just(new Step.Stall())),
                 Tuple.of(1, Arbitraries.integers().between(0, 3).map(one -> new Step.Turn(one == 1))),
                 Tuple.of(4, Arbitraries.just(new Step.Poll())),
+                Tuple.of(1, Arbitraries.integers().between(0, 3).map(one -> new Step.Link(one == 1))),
                 Tuple.of(1, Arbitraries.just(new Step.Toggle())),
                 Tuple.of(4, answers));
     }
@@ -304,6 +313,7 @@ class SlowReaderLawsTest {
         world.isLoopBehind = isLoopBehind;
         steps.forEach(world::run);
         world.settle();
+        assertEquals(0, world.lagsTold % 2, "a lag has no end");
         assertTrue(world.synced.containsAll(world.copies.keySet()));
         world.copies.values().forEach(copy -> assertHasAll(copy, world));
     }

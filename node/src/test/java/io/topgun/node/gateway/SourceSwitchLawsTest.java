@@ -45,6 +45,9 @@ class SourceSwitchLawsTest {
         /** The socket takes a frame. */
         record Poll() implements Step {}
 
+        /** Live changes wait for the link from now on, or no longer. */
+        record Link(boolean isOutrun) implements Step {}
+
         /** A replica answers one of the questions that wait, with this many changes at most. */
         record Answer(int which, int changes) implements Step {}
 
@@ -140,6 +143,8 @@ class SourceSwitchLawsTest {
             switch (step) {
                 case Step.Changed changed -> grow(changed);
                 case Step.Tell tell -> tell(tell.changes());
+                case Step.Link link when link.isOutrun() -> peer.fillLink();
+                case Step.Link link -> peer.drainLink();
                 case Step.Poll poll -> client.poll();
                 case Step.Answer answer -> take(answer.which()).ifPresent(asked -> answer(asked, answer.changes()));
                 case Step.Lose lose -> take(lose.which());
@@ -250,6 +255,7 @@ class SourceSwitchLawsTest {
 
         /** Everything comes to rest: all are told, answered and polled; what was lost is asked again. */
         void settle() {
+            peer.drainLink();
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 if (sources[partition] == REPLICAS) {
                     switchTo(partition, partition);
@@ -261,7 +267,7 @@ class SourceSwitchLawsTest {
                 busy = !untold.isEmpty() || !peer.asked.isEmpty();
                 run(new Step.Tell(2));
                 run(new Step.Answer(0, 2));
-                busy |= client.poll();
+                busy |= client.poll() || !peer.asked.isEmpty();
                 if (!busy) {
                     run(new Step.Period());
                 }
@@ -285,6 +291,7 @@ class SourceSwitchLawsTest {
                         Tuple.of(6, changes),
                         Tuple.of(5, Arbitraries.integers().between(1, 4).map(Step.Tell::new)),
                         Tuple.of(4, Arbitraries.just(new Step.Poll())),
+                        Tuple.of(1, Arbitraries.integers().between(0, 3).map(one -> new Step.Link(one == 1))),
                         Tuple.of(5, answers),
                         Tuple.of(1, which.map(Step.Lose::new)),
                         Tuple.of(1, Arbitraries.just(new Step.Period())),

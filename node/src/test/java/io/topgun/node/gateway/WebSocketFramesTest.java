@@ -131,7 +131,7 @@ class WebSocketFramesTest {
     void shouldSendAMessageAsOneFrameWithoutAMask(int length) {
         byte[] all = bytes(length);
         List<byte[]> halves = List.of(Arrays.copyOf(all, length / 2), Arrays.copyOfRange(all, length / 2, length));
-        ByteBuf sent = WebSocketFrames.binary(channel.alloc(), new Payload(halves, length));
+        ByteBuf sent = WebSocketFrames.binary(channel.alloc(), new Payload(halves, length, 0));
         assertArrayEquals(concat(head(FIN | BINARY, length, false), bytes(length)), ByteBufUtil.getBytes(sent));
         sent.release();
     }
