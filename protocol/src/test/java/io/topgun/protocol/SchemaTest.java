@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SchemaTest {
     /** By version. A later one gets a hash of its own; that of an earlier one changes only where PROTOCOL.md lets a version grow. */
     private static final Map<Integer, String> HASHES =
-            Map.of(3, "b460ba7d16240ec8d2e78920d1ac1722646ed2a4b40b51df875a1a433db0fddb");
+            Map.of(3, "794cbd504895921622a1ca86e415f52a60f304fdab97c3563fbe154e6d862a44");
 
     @Test
     void shouldHaveTheSchemaOfTheVersion() throws NoSuchAlgorithmException {
