@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,8 +46,8 @@ final class Group {
     /** Groups that nobody leads, each told of once. */
     private final Set<UUID> remains = ConcurrentHashMap.newKeySet();
 
-    /** Of two changes of voters at a time the second fails, and has another one lead. */
-    private final AtomicBoolean isAdjusting = new AtomicBoolean();
+    /** Of two changes of voters at a time the second fails, and has another one lead. Amid one the lead cannot be handed on. */
+    private final Semaphore adjusting = new Semaphore(1);
 
     Group(Path dir, long storeId, Directory directory, LockPost post) {
         this.seat = new Seat(dir, storeId, post);
@@ -209,7 +209,7 @@ final class Group {
 
     /** Where this node decides, has those vote who should; to be called again and again. */
     void watch() {
-        if (seat.raft().isPresent() && isAdjusting.compareAndSet(false, true)) {
+        if (seat.raft().isPresent() && adjusting.tryAcquire()) {
             threads.execute(this::tryToAdjust);
         }
     }
@@ -220,7 +220,7 @@ final class Group {
         } catch (IOException | RuntimeException e) {
             LOG.debug("Voters stay as they are", e); // looked at again in a moment
         } finally {
-            isAdjusting.set(false);
+            adjusting.release();
         }
     }
 
@@ -256,7 +256,7 @@ final class Group {
         }
         Optional<Long> next = Voters.step(voters, wanted.get(), storeId, view);
         if (next.isEmpty()) {
-            here.handOn(Voters.heir(wanted.get(), view)); // who leads cannot let itself go
+            here.handOn(heir(here)); // who leads cannot let itself go
         } else if (voters.contains(next.get()) || isReady(here.standing(), next.get())) {
             change(here, voters, next.get());
         }
@@ -310,13 +310,28 @@ final class Group {
             }
             Set<Long> voters = awaitOtherVoters(patienceNanos);
             isDispensable = !voters.contains(storeId) || Voters.areEnough(voters, directory.view());
-            seat.raft().orElseThrow().handOn(Voters.heir(voters, directory.view()));
+            handOn(seat.raft().orElseThrow(), patienceNanos);
         } catch (IOException | RuntimeException e) {
             LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return isDispensable;
+    }
+
+    /** Where a node without a vote stays, that may just be getting the one of this node. */
+    private void handOn(Raft here, long patienceNanos) throws IOException, InterruptedException {
+        if (here.isLeader() && heir(here).isPresent() && adjusting.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
+            try {
+                here.handOn(heir(here));
+            } finally {
+                adjusting.release();
+            }
+        }
+    }
+
+    private Optional<Long> heir(Raft here) throws IOException {
+        return Voters.heir(here.voters(), directory.view(), here.commitIndexes());
     }
 
     private Set<Long> awaitOtherVoters(long patienceNanos) throws IOException, InterruptedException {
@@ -326,7 +341,7 @@ final class Group {
             watch();
             do { // amid a change the voters are those that are not agreed on yet
                 TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
-            } while (isAdjusting.get() && System.nanoTime() < untilNanos);
+            } while (adjusting.availablePermits() == 0 && System.nanoTime() < untilNanos);
             Set<Long> now = seat.raft().orElseThrow().voters();
             untilNanos = now.equals(voters) ? untilNanos : System.nanoTime() + patienceNanos;
             voters = now;

@@ -5,6 +5,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
@@ -263,6 +265,15 @@ final class Raft implements AutoCloseable {
         return division().getRaftConf().getCurrentPeers().stream()
                 .map(peer -> storeId(peer.getId()))
                 .collect(Collectors.toSet());
+    }
+
+    /** How far each voter has said that the log is agreed on, by its store. */
+    Map<Long, Long> commitIndexes() throws IOException {
+        return division().getCommitInfos().stream()
+                .collect(Collectors.toMap(
+                        info -> storeId(RaftPeerId.valueOf(info.getServer().getId())),
+                        CommitInfoProto::getCommitIndex,
+                        Math::max));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -61,9 +62,18 @@ final class Voters {
         return view.nodes().stream().filter(node -> !node.isLeaving() && voters.contains(node.storeId()));
     }
 
-    /** Who of them should lead in the place of one that leaves: not one whose disk hangs, if there is another. */
-    static Optional<Long> heir(Set<Long> voters, ClusterView view) {
-        return staying(voters, view).min(Comparator.comparing(NodeInfo::hangs)).map(NodeInfo::storeId);
+    /**
+     * Who of them should lead in the place of one that leaves. Nothing is decided until it has the whole log, so the furthest of
+     * those that answer.
+     *
+     * @param commitIndexes by store, as far as they are known
+     */
+    static Optional<Long> heir(Set<Long> voters, ClusterView view, Map<Long, Long> commitIndexes) {
+        return staying(voters, view)
+                .max(Comparator.comparing(NodeInfo::isReachable)
+                        .thenComparing(node -> !node.hangs())
+                        .thenComparing(node -> commitIndexes.getOrDefault(node.storeId(), -1L)))
+                .map(NodeInfo::storeId);
     }
 
     /** Whether those who stay have a majority without those whose disks hang, or nobody stays who could want one. */

@@ -12,6 +12,7 @@ import io.topgun.node.cluster.Replicas;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -118,10 +119,20 @@ class VotersTest {
                 node(1, true, true), faulty(2, false, NodeInfo.HANGS), node(3, true, false), node(4, true, false));
         ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);
 
-        assertEquals(Optional.of(3L), Voters.heir(Set.of(1L, 2L, 3L, 4L), view));
-        assertEquals(Optional.of(2L), Voters.heir(Set.of(1L, 2L), view));
+        assertEquals(Optional.of(3L), Voters.heir(Set.of(1L, 2L, 3L, 4L), view, Map.of(2L, 9L)));
+        assertEquals(Optional.of(2L), Voters.heir(Set.of(1L, 2L), view, Map.of()));
         assertFalse(Voters.areEnough(Set.of(1L, 2L, 3L, 4L), view));
         assertTrue(Voters.areEnough(Set.of(2L, 3L, 4L), view));
+    }
+
+    @Test
+    void shouldHandOnToTheFurthestOfThoseThatAnswer() {
+        List<NodeInfo> nodes =
+                List.of(node(1, true, true), node(2, false, false), node(3, true, false), node(4, true, false));
+        ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);
+
+        assertEquals(
+                Optional.of(4L), Voters.heir(Set.of(1L, 2L, 3L, 4L), view, Map.of(1L, 9L, 2L, 9L, 3L, 7L, 4L, 8L)));
     }
 
     /** The one that is gone would not get it back. */

@@ -1,0 +1,143 @@
+package io.topgun.node.locks;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.topgun.node.cluster.ClusterMessage;
+import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Directory;
+import io.topgun.node.cluster.GivenDirectory;
+import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
+import io.topgun.node.cluster.Replicas;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several nodes that decide about locks, in one actor system. */
+class GroupTest {
+    private static final Duration WITHIN = Duration.ofSeconds(30);
+
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final List<Member> members = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path dir;
+
+    private final class Member {
+        private final NodeId id;
+        private final Group group;
+        private volatile boolean isLeaving;
+        /** What Raft asks it waits for this. */
+        private volatile CompletableFuture<Void> awake = CompletableFuture.completedFuture(null);
+
+        private volatile boolean wasAsked;
+
+        Member(long store) {
+            String name = "node" + store;
+            id = new NodeId(kit.system().address() + "/user/" + name, store);
+            Directory directory = new GivenDirectory(
+                    () -> new ClusterView(id, members.stream().map(Member::info).toList()));
+            group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory));
+            kit.spawn(parentOf("system", parentOf("locks", Behaviors.receiveMessage(this::receive))), name);
+        }
+
+        private Behavior<ClusterMessage> receive(ClusterMessage message) {
+            if (message instanceof RaftPost.Question) {
+                wasAsked = true;
+                var unused = awake.thenRun(() -> group.receive(message));
+            } else {
+                group.receive(message);
+            }
+            return Behaviors.same();
+        }
+
+        NodeInfo info() {
+            return new NodeInfo(id, id.uid(), 1, "", true, isLeaving, Replicas.NONE);
+        }
+
+        LockAnswer ask() {
+            TestProbe<LockAnswer> answers = kit.createTestProbe();
+            group.receive(new LockPost.Ask(new LockRequest.Acquire("a", "me", 300_000, false), 0, answers.ref()));
+            return answers.receiveMessage(WITHIN);
+        }
+
+        CompletableFuture<Boolean> retire() {
+            return group.retire(WITHIN.toMillis()).toCompletableFuture();
+        }
+    }
+
+    private static Behavior<ClusterMessage> parentOf(String name, Behavior<ClusterMessage> child) {
+        return Behaviors.setup(context -> {
+            context.spawn(child, name);
+            return Behaviors.empty();
+        });
+    }
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    /** Of so many nodes, of which the first three vote. */
+    private Member leaderOf(int nodes) {
+        for (int store = 1; store <= nodes; store++) {
+            members.add(new Member(store));
+        }
+        return await().atMost(WITHIN).until(this::leader, Optional::isPresent).orElseThrow();
+    }
+
+    private Optional<Member> leader() {
+        return members.stream()
+                .filter(member -> member.ask() instanceof LockAnswer.Held)
+                .findFirst();
+    }
+
+    /** Ratis refuses that amid a change, and this one begins just because the leader leaves. */
+    @Test
+    void shouldHaveAnotherLeadWhenTheLeaderLeavesWhileItsSuccessorGetsAVote() {
+        Member leader = leaderOf(4);
+        Member successor = members.getLast();
+        successor.awake = new CompletableFuture<>();
+        leader.isLeaving = true;
+        leader.group.watch();
+        await().atMost(WITHIN).until(() -> successor.wasAsked);
+
+        CompletableFuture<Boolean> retired = leader.retire();
+        assertInstanceOf(LockAnswer.Held.class, leader.ask());
+        successor.awake.complete(null);
+
+        assertTrue(retired.join());
+        assertInstanceOf(LockAnswer.Elsewhere.class, leader.ask());
+    }
+
+    /** As the one is that was restarted before it. */
+    @Test
+    void shouldNotHandOnToAVoterThatIsBehind() {
+        Member leader = leaderOf(3);
+        Member behind = members.stream()
+                .filter(one -> !one.id.equals(leader.id))
+                .findFirst()
+                .orElseThrow();
+        behind.awake = new CompletableFuture<>();
+        leader.ask();
+        leader.ask(); // by which the other one has heard that the first is agreed on
+        leader.isLeaving = true;
+
+        assertTrue(leader.retire().join());
+
+        assertInstanceOf(LockAnswer.Elsewhere.class, leader.ask());
+    }
+}
