@@ -94,6 +94,9 @@ final class Trial implements AutoCloseable {
             grid.awaitVoters();
         }
         Thread.sleep(warmUp.toMillis()); // a time to be compiled in, not a wait for anything
+        if (clients.wantLocks() && warmUp.isPositive()) {
+            clients.awaitLock(); // or the time that cold nodes take to found their group would be told as the fault's
+        }
     }
 
     /** Makes a fault under load, heals it, and checks; then the clients go on. */
