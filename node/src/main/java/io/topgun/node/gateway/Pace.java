@@ -73,11 +73,20 @@ final class Pace {
      *
      * @param underWayBytes of those that were sent before it, not known to have arrived
      * @param sentWithinMs the time over which these were sent
+     * @param trainBytes those of them behind the first probe that was under way
+     * @param trainMs the time since that one, which has no idle time from before a burst
      * @param heardBytes from the client until it went
      * @param liveBytes of live changes between the probe before and this one
      */
     private record Probe(
-            long sentBytes, long atMs, long underWayBytes, long sentWithinMs, long heardBytes, long liveBytes) {}
+            long sentBytes,
+            long atMs,
+            long underWayBytes,
+            long sentWithinMs,
+            long trainBytes,
+            long trainMs,
+            long heardBytes,
+            long liveBytes) {}
 
     Pace(int frameBytesMax, int chunkBytesMax, LongSupplier clockMs) {
         this.frameBytesMax = frameBytesMax;
@@ -183,7 +192,14 @@ final class Pace {
         long nowMs = clockMs.getAsLong();
         probedBytes = sentBytes;
         probes.add(new Probe(
-                sentBytes, nowMs, sentBytes - arrivedBytes, nowMs - arrivedSentMs, heardBytes, unprobedLiveBytes));
+                sentBytes,
+                nowMs,
+                sentBytes - arrivedBytes,
+                nowMs - arrivedSentMs,
+                probes.isEmpty() ? 0 : sentBytes - probes.element().sentBytes(),
+                probes.isEmpty() ? 0 : nowMs - probes.element().atMs(),
+                heardBytes,
+                unprobedLiveBytes));
         unprobedLiveBytes = 0;
         return sentBytes;
     }
@@ -216,7 +232,12 @@ final class Pace {
         if (tookMs > WINDOW_MS && uploadBytes(probe) == 0) {
             return Math.min(windowBytes, probe.underWayBytes() * WINDOW_MS / tookMs);
         }
-        long withinMs = Math.max(Math.max(tookMs, probe.sentWithinMs()), SAMPLE_MS_MIN);
-        return Math.max(windowBytes, probe.underWayBytes() * WINDOW_MS / withinMs);
+        long byAll = windowOf(probe.underWayBytes(), Math.max(tookMs, probe.sentWithinMs()));
+        long byTrain = windowOf(probe.trainBytes(), probe.trainMs() + tookMs);
+        return Math.max(windowBytes, Math.max(byAll, byTrain));
+    }
+
+    private static long windowOf(long bytes, long withinMs) {
+        return bytes * WINDOW_MS / Math.max(withinMs, SAMPLE_MS_MIN);
     }
 }

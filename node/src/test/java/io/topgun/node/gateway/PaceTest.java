@@ -82,6 +82,17 @@ class PaceTest {
         return (int) IntStream.range(0, 8).filter(pace::mayAsk).count();
     }
 
+    /** As when a page opens its second map. */
+    @Test
+    void shouldGrowInTheFirstRoundTripThoughTheLinkWasIdleBefore() {
+        int before = pace.frameBytes();
+        nowMs += 60_000;
+
+        send(200, 50_000, 150);
+
+        assertTrue(pace.frameBytes() > 4 * before, "frames of " + pace.frameBytes());
+    }
+
     @ParameterizedTest
     @CsvSource({"50, 400, true", "10000, 5, true", "50000, 150, true", "300000, 150, false", "1000000, 1, false"})
     void shouldTellASlowLinkFromAFastOne(int kbitPerSecond, int roundTripMs, boolean isSlow) {
