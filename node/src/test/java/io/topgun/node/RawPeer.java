@@ -65,6 +65,13 @@ final class RawPeer implements AutoCloseable {
         return peer;
     }
 
+    /** Answers all pings that the node has sent, without having read them. */
+    void claimToHaveRead() throws IOException {
+        frame(
+                FIN | PONG,
+                ByteBuffer.allocate(Long.BYTES).putLong(Long.MAX_VALUE).array());
+    }
+
     static RawPeer greeted(int port, String writer) throws IOException {
         RawPeer peer = new RawPeer(port);
         peer.greet(hello(writer));

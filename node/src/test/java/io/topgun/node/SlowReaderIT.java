@@ -21,9 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A client that stops reading costs the node a bounded amount, and misses nothing when it reads on. */
 class SlowReaderIT {
@@ -36,20 +37,28 @@ class SlowReaderIT {
     @SuppressWarnings("NullAway.Init")
     private Path dir;
 
-    @Test
+    /** What the changes wait for. */
+    enum Full {
+        WINDOW,
+        /** As where a window has grown beyond its buffers, or a proxy answers pings. */
+        SOCKET
+    }
+
+    @ParameterizedTest
+    @EnumSource
     @Tag("slow")
     @Timeout(150)
-    void shouldStaySmallAndEndEqualWhenASubscriberStopsReading() throws Exception {
+    void shouldStaySmallAndEndEqualWhenASubscriberStopsReading(Full full) throws Exception {
         try (NodeProcess node = NodeProcess.start(dir, "topgun.session.idle-timeout = 10 minutes");
                 RawPeer writer = RawPeer.greeted(node.port(), "writer")) {
             HybridClock clock = new HybridClock(System::currentTimeMillis, "writer");
-            write(writer, clock, KEYS * 10);
+            write(writer, clock, 0, KEYS * 10);
             long before = node.liveHeapBytes();
             try (RawPeer slow = RawPeer.narrow(node.port(), "slow")) {
                 Reader reader = new Reader(slow);
                 slow.send(new Message.Subscribe(1, List.of("m"), Map.of()));
                 reader.readUntilSynced();
-                write(writer, clock, CHANGES);
+                fill(full, slow, writer, clock);
                 long growth = node.liveHeapBytes() - before;
                 assertTrue(growth < HEAP_GROWTH_MAX, "the heap grew by " + growth);
                 assertEquals(2, node.metric("topgun_sessions"), "it is still connected");
@@ -59,10 +68,11 @@ class SlowReaderIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("slow")
     @Timeout(150)
-    void shouldMergeTheChangesOfAKeyWhenTheyWaitForASocket() throws Exception {
+    void shouldMergeTheChangesOfAKeyWhenTheyWait(Full full) throws Exception {
         try (NodeProcess node = NodeProcess.start(
                         dir, "topgun.session { idle-timeout = 10 minutes, outbox-bytes-max = 64 MiB }");
                 RawPeer writer = RawPeer.greeted(node.port(), "writer");
@@ -70,15 +80,24 @@ class SlowReaderIT {
             Reader reader = new Reader(slow);
             slow.send(new Message.Subscribe(1, List.of("m"), Map.of()));
             reader.readUntilSynced();
-            write(writer, new HybridClock(System::currentTimeMillis, "writer"), CHANGES);
+            fill(full, slow, writer, new HybridClock(System::currentTimeMillis, "writer"));
             reader.readUntilEqual();
             assertEquals(0, node.metric("topgun_outbox_overflows_total"));
             assertTrue(reader.received < CHANGES * 3 / 4, reader.received + " cells came");
         }
     }
 
-    private static void write(RawPeer writer, HybridClock clock, int changes) throws IOException {
-        for (int change = 0; change < changes; change += BATCH) {
+    private static void fill(Full full, RawPeer slow, RawPeer writer, HybridClock clock) throws IOException {
+        for (int change = 0; change < CHANGES; change += BATCH) {
+            write(writer, clock, change, change + BATCH);
+            if (full == Full.SOCKET) {
+                slow.claimToHaveRead();
+            }
+        }
+    }
+
+    private static void write(RawPeer writer, HybridClock clock, int from, int until) throws IOException {
+        for (int change = from; change < until; change += BATCH) {
             List<Op> ops = new ArrayList<>();
             for (int i = change; i < change + BATCH; i++) {
                 byte[] value =
