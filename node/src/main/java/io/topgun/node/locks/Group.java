@@ -50,7 +50,7 @@ final class Group {
     private final Semaphore adjusting = new Semaphore(1);
 
     Group(Path dir, long storeId, Directory directory, LockPost post) {
-        this.seat = new Seat(dir, storeId, post);
+        this.seat = new Seat(dir, storeId, post, () -> post.tellElected(storeId));
         this.storeId = storeId;
         this.directory = directory;
         this.post = post;

@@ -48,6 +48,7 @@ final class LockMachine extends BaseStateMachine {
     private volatile boolean isPaused;
     private volatile CompletableFuture<Void> truncation = CompletableFuture.completedFuture(null);
     private final AtomicBoolean hasLogFailed = new AtomicBoolean();
+    private volatile Runnable onElected = () -> {};
 
     /** An answer that does not leave this process. */
     record Answered(LockAnswer answer) implements Message {
@@ -73,6 +74,16 @@ final class LockMachine extends BaseStateMachine {
 
     boolean hasLogFailed() {
         return hasLogFailed.get();
+    }
+
+    /** Has something run each time that this node begins to decide, on the thread that applies the log. */
+    void whenElected(Runnable task) {
+        onElected = task;
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        onElected.run();
     }
 
     /** Whether nobody has asked for a lock yet. */

@@ -45,6 +45,9 @@ final class LockPost implements RaftPost.Peers {
      */
     record Part(Standing group, boolean isLed) implements ClusterMessage {}
 
+    /** The node of this store has begun to decide. Only a hint: who misses it finds that one by asking. */
+    record Elected(long leader) implements ClusterMessage {}
+
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
     private final Directory directory;
@@ -75,9 +78,17 @@ final class LockPost implements RaftPost.Peers {
                 .toCompletableFuture();
     }
 
+    /** To all nodes, this one among them. */
+    void tellElected(long leader) {
+        directory.view().nodes().forEach(node -> of(node).tell(new Elected(leader)));
+    }
+
+    private ActorRef<ClusterMessage> of(NodeInfo node) {
+        return resolver.resolveActorRef(node.id().address() + "/system/" + NAME);
+    }
+
     private <R> CompletionStage<R> ask(NodeInfo node, Duration within, Function<ActorRef<R>, ClusterMessage> question) {
-        ActorRef<ClusterMessage> to = resolver.resolveActorRef(node.id().address() + "/system/" + NAME);
-        return AskPattern.ask(to, question, within, system.scheduler());
+        return AskPattern.ask(of(node), question, within, system.scheduler());
     }
 
     @Override

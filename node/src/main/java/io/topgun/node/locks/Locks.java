@@ -1,13 +1,16 @@
 package io.topgun.node.locks;
 
+import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +33,8 @@ public final class Locks {
     private final LockPost post;
     private final Group group;
     private final AtomicBoolean isUndecided = new AtomicBoolean();
+    /** The answers that are awaited, with the store of the node that was asked. */
+    private final Map<CompletableFuture<LockAnswer>, Long> awaited = new ConcurrentHashMap<>();
     /** The store of the node that was said to decide; 0 if nobody was. */
     private volatile long leader;
 
@@ -57,8 +62,26 @@ public final class Locks {
     /** Takes part from now on. No other node may have a copy of its store. */
     public void start() {
         group.resume();
-        post.open(group::receive);
+        post.open(this::receive);
         isMissed = false;
+    }
+
+    private void receive(ClusterMessage message) {
+        if (message instanceof LockPost.Elected elected) {
+            turnTo(elected.leader());
+        } else {
+            group.receive(message);
+        }
+    }
+
+    /** Whoever else was asked may be the leader that was lost, whose silence takes seconds to tell. */
+    private void turnTo(long elected) {
+        leader = elected;
+        awaited.forEach((answer, asked) -> {
+            if (asked != elected) {
+                answer.complete(new LockAnswer.Elsewhere(elected));
+            }
+        });
     }
 
     /**
@@ -114,20 +137,26 @@ public final class Locks {
 
     private CompletionStage<LockAnswer> ask(LockRequest request, long untilNanos, long lastNanos, int attempt) {
         long leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime()));
-        return post.ask(whom(attempt), request, Math.min(leftMs, SLICE_MS))
+        return askOnce(whom(attempt), request, Math.min(leftMs, SLICE_MS)).thenCompose(answer -> {
+            if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
+                return ask(request, untilNanos, lastNanos, attempt);
+            }
+            if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
+                return CompletableFuture.completedFuture(answer);
+            }
+            boolean isTold = answer instanceof LockAnswer.Elsewhere elsewhere && elsewhere.leader() != leader;
+            leader = answer instanceof LockAnswer.Elsewhere elsewhere ? elsewhere.leader() : 0;
+            return CompletableFuture.runAsync(() -> {}, isTold ? Runnable::run : SOON)
+                    .thenCompose(then -> ask(request, untilNanos, lastNanos, attempt + 1));
+        });
+    }
+
+    private CompletionStage<LockAnswer> askOnce(NodeInfo node, LockRequest request, long waitMs) {
+        CompletableFuture<LockAnswer> answer = post.ask(node, request, waitMs)
                 .exceptionally(failure -> new LockAnswer.Unknown("no answer of who decides"))
-                .thenCompose(answer -> {
-                    if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
-                        return ask(request, untilNanos, lastNanos, attempt);
-                    }
-                    if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
-                        return CompletableFuture.completedFuture(answer);
-                    }
-                    boolean isTold = answer instanceof LockAnswer.Elsewhere elsewhere && elsewhere.leader() != leader;
-                    leader = answer instanceof LockAnswer.Elsewhere elsewhere ? elsewhere.leader() : 0;
-                    return CompletableFuture.runAsync(() -> {}, isTold ? Runnable::run : SOON)
-                            .thenCompose(then -> ask(request, untilNanos, lastNanos, attempt + 1));
-                });
+                .toCompletableFuture();
+        awaited.put(answer, node.storeId());
+        return answer.whenComplete((given, failure) -> awaited.remove(answer));
     }
 
     /** Who decides, as far as that is known, else one after the other. */

@@ -15,7 +15,8 @@ import org.apache.ratis.util.TimeDuration;
  * How a server of Ratis counts time, and how much it keeps and sends at once.
  *
  * @param elapsedNanos a clock that nobody sets
- * @param electionMs another leader is elected that long after the last word of one, or up to twice as long
+ * @param electionMs a voter stands when it has had no word of a leader for all of a time that is this long or up to twice as long; so
+ *     up to four times as long after the last one
  * @param snapshotEvery so many requests
  */
 record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {

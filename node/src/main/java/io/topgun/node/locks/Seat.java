@@ -18,16 +18,18 @@ final class Seat {
     private final Path dir;
     private final long storeId;
     private final RaftPost.Peers peers;
+    private final Runnable onElected;
     private volatile Optional<Raft> raft = Optional.empty();
     private long notBeforeNanos = System.nanoTime();
     private long pauseNanos = PAUSE_NANOS;
     /** Invitations come every second; that they fail is said once. */
     private boolean isSilent;
 
-    Seat(Path dir, long storeId, RaftPost.Peers peers) {
+    Seat(Path dir, long storeId, RaftPost.Peers peers, Runnable onElected) {
         this.dir = dir;
         this.storeId = storeId;
         this.peers = peers;
+        this.onElected = onElected;
     }
 
     Path dir() {
@@ -65,6 +67,7 @@ final class Seat {
         group.keep(dir);
         try {
             Raft joined = Raft.start(dir, storeId, group, peers);
+            joined.machine().whenElected(onElected);
             raft = Optional.of(joined);
             pauseNanos = PAUSE_NANOS;
             return joined;

@@ -26,9 +26,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +130,28 @@ class LocksTest {
 
         assertEquals(Optional.empty(), locks.whyNotReady());
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
+    }
+
+    /** No time passes for the actors, so no question is given up for that. */
+    @Test
+    void shouldNotWaitForASilentNodeOnceAnotherIsElected() throws Exception {
+        ActorTestKit timeless = ActorTestKit.create(kit.system().name(), ManualTime.config());
+        try {
+            Standing.found(Set.of(1L)).keep(dir.resolve("1"));
+            Locks locks = Locks.of(timeless.system(), directory, dir, 1);
+            NodeInfo silent = node("pekko://silent@127.0.0.1:1", 2, false);
+            directory.view = new ClusterView(self.id(), List.of(silent, self));
+            CompletableFuture<LockAnswer> answer = locks.ask(
+                            new LockRequest.Acquire("a", "me", 1_000, true), ANSWER_WITHIN.toMillis())
+                    .toCompletableFuture();
+            directory.othersAre();
+
+            locks.start();
+
+            assertInstanceOf(LockAnswer.Held.class, answer.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS));
+        } finally {
+            timeless.shutdownTestKit();
+        }
     }
 
     /** The founder of that one was cut off before it gave a lock; once all whom it sees do, it gives what the other has given. */
