@@ -35,6 +35,9 @@ final class Group {
     /** A change of voters that failed may have had another one lead, and everybody wait for that. */
     private static final long CHANGE_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** The first may have been lost a moment ago; no lock is given while one is tried. */
+    private static final int HEIRS_MAX = 2;
+
     private final Seat seat;
     private final long storeId;
     private final Directory directory;
@@ -50,11 +53,16 @@ final class Group {
     private final Semaphore adjusting = new Semaphore(1);
 
     Group(Path dir, long storeId, Directory directory, LockPost post) {
-        this.seat = new Seat(dir, storeId, post, () -> post.tellElected(storeId));
+        this.seat = new Seat(dir, storeId, post);
         this.storeId = storeId;
         this.directory = directory;
         this.post = post;
         directory.listen(census::note);
+    }
+
+    /** Empty until it takes part. */
+    Optional<Raft> raft() {
+        return seat.raft();
     }
 
     /** Takes part again in the group of which this node was when it ended. */
@@ -256,7 +264,7 @@ final class Group {
         }
         Optional<Long> next = Voters.step(voters, wanted.get(), storeId, view);
         if (next.isEmpty()) {
-            here.handOn(heir(here)); // who leads cannot let itself go
+            handOn(here); // who leads cannot let itself go
         } else if (voters.contains(next.get()) || isReady(here.standing(), next.get())) {
             change(here, voters, next.get());
         }
@@ -310,7 +318,7 @@ final class Group {
             }
             Set<Long> voters = awaitOtherVoters(patienceNanos);
             isDispensable = !voters.contains(storeId) || Voters.areEnough(voters, directory.view());
-            handOn(seat.raft().orElseThrow(), patienceNanos);
+            handOnBetweenChanges(seat.raft().orElseThrow(), patienceNanos);
         } catch (IOException | RuntimeException e) {
             LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
         } catch (InterruptedException e) {
@@ -320,18 +328,32 @@ final class Group {
     }
 
     /** Where a node without a vote stays, that may just be getting the one of this node. */
-    private void handOn(Raft here, long patienceNanos) throws IOException, InterruptedException {
-        if (here.isLeader() && heir(here).isPresent() && adjusting.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
+    private void handOnBetweenChanges(Raft here, long patienceNanos) throws IOException, InterruptedException {
+        if (!here.isLeader() || heirs(here).isEmpty()) {
+            return;
+        }
+        if (adjusting.tryAcquire(patienceNanos, TimeUnit.NANOSECONDS)) {
             try {
-                here.handOn(heir(here));
+                handOn(here);
             } finally {
                 adjusting.release();
             }
         }
+        if (here.isLeader()) {
+            throw new IOException("none has taken the lead in time");
+        }
     }
 
-    private Optional<Long> heir(Raft here) throws IOException {
-        return Voters.heir(here.voters(), directory.view(), here.commitIndexes());
+    private void handOn(Raft here) throws IOException {
+        for (long heir : heirs(here)) {
+            here.handOn(heir);
+        }
+    }
+
+    private List<Long> heirs(Raft here) throws IOException {
+        return Voters.heirs(here.voters(), directory.view(), here.commitIndexes()).stream()
+                .limit(HEIRS_MAX)
+                .toList();
     }
 
     private Set<Long> awaitOtherVoters(long patienceNanos) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import io.topgun.node.vitals.Vitals;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -46,7 +47,7 @@ final class LockPost implements RaftPost.Peers {
     record Part(Standing group, boolean isLed) implements ClusterMessage {}
 
     /** The node of this store has begun to decide. Only a hint: who misses it finds that one by asking. */
-    record Elected(long leader) implements ClusterMessage {}
+    record Elected(UUID group, long leader) implements ClusterMessage {}
 
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
@@ -79,8 +80,8 @@ final class LockPost implements RaftPost.Peers {
     }
 
     /** To all nodes, this one among them. */
-    void tellElected(long leader) {
-        directory.view().nodes().forEach(node -> of(node).tell(new Elected(leader)));
+    void tellElected(UUID group, long leader) {
+        directory.view().nodes().forEach(node -> of(node).tell(new Elected(group, leader)));
     }
 
     private ActorRef<ClusterMessage> of(NodeInfo node) {

@@ -1,6 +1,7 @@
 package io.topgun.node.locks;
 
 import io.topgun.node.cluster.ClusterMessage;
+import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,7 @@ public final class Locks {
     /** The answers that are awaited, with the store of the node that was asked. */
     private final Map<CompletableFuture<LockAnswer>, Long> awaited = new ConcurrentHashMap<>();
     /** The store of the node that was said to decide; 0 if nobody was. */
-    private volatile long leader;
+    private final AtomicLong leader = new AtomicLong();
 
     /** Whether it took part in its last run, and does not yet in this one. */
     private volatile boolean isMissed;
@@ -68,7 +70,10 @@ public final class Locks {
 
     private void receive(ClusterMessage message) {
         if (message instanceof LockPost.Elected elected) {
-            turnTo(elected.leader());
+            // Not to what is left of another group, which knows nothing of the locks that are held.
+            if (group.raft().map(Raft::id).equals(Optional.of(elected.group()))) {
+                turnTo(elected.leader());
+            }
         } else {
             group.receive(message);
         }
@@ -76,7 +81,7 @@ public final class Locks {
 
     /** Whoever else was asked may be the leader that was lost, whose silence takes seconds to tell. */
     private void turnTo(long elected) {
-        leader = elected;
+        leader.set(elected);
         awaited.forEach((answer, asked) -> {
             if (asked != elected) {
                 answer.complete(new LockAnswer.Elsewhere(elected));
@@ -137,18 +142,22 @@ public final class Locks {
 
     private CompletionStage<LockAnswer> ask(LockRequest request, long untilNanos, long lastNanos, int attempt) {
         long leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime()));
-        return askOnce(whom(attempt), request, Math.min(leftMs, SLICE_MS)).thenCompose(answer -> {
-            if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
-                return ask(request, untilNanos, lastNanos, attempt);
-            }
-            if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
-                return CompletableFuture.completedFuture(answer);
-            }
-            boolean isTold = answer instanceof LockAnswer.Elsewhere elsewhere && elsewhere.leader() != leader;
-            leader = answer instanceof LockAnswer.Elsewhere elsewhere ? elsewhere.leader() : 0;
-            return CompletableFuture.runAsync(() -> {}, isTold ? Runnable::run : SOON)
-                    .thenCompose(then -> ask(request, untilNanos, lastNanos, attempt + 1));
-        });
+        long known = leader.get();
+        return askOnce(whom(known, attempt), request, Math.min(leftMs, SLICE_MS))
+                .thenCompose(answer -> {
+                    if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
+                        return ask(request, untilNanos, lastNanos, attempt);
+                    }
+                    if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
+                        return CompletableFuture.completedFuture(answer);
+                    }
+                    long named = answer instanceof LockAnswer.Elsewhere elsewhere ? elsewhere.leader() : 0;
+                    // What was heard meanwhile is newer than this answer, or than its absence.
+                    long next = leader.updateAndGet(now -> now == known || now == 0 ? named : now);
+                    boolean isTold = next != known && next != 0;
+                    return CompletableFuture.runAsync(() -> {}, isTold ? Runnable::run : SOON)
+                            .thenCompose(then -> ask(request, untilNanos, lastNanos, attempt + 1));
+                });
     }
 
     private CompletionStage<LockAnswer> askOnce(NodeInfo node, LockRequest request, long waitMs) {
@@ -160,11 +169,18 @@ public final class Locks {
     }
 
     /** Who decides, as far as that is known, else one after the other. */
-    private NodeInfo whom(int attempt) {
-        List<NodeInfo> nodes = directory.view().nodes();
-        return nodes.stream()
-                .filter(node -> node.storeId() == leader)
+    private NodeInfo whom(long known, int attempt) {
+        ClusterView view = directory.view();
+        return view.nodes().stream()
+                .filter(node -> node.storeId() == known)
                 .findFirst()
-                .orElseGet(() -> nodes.get(attempt % nodes.size()));
+                .orElseGet(() -> answering(view, attempt));
+    }
+
+    private static NodeInfo answering(ClusterView view, int attempt) {
+        List<NodeInfo> nodes = view.nodes().stream()
+                .filter(node -> node.isReachable() || node.id().equals(view.self()))
+                .toList();
+        return nodes.get(attempt % nodes.size());
     }
 }

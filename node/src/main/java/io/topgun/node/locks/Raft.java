@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -321,10 +320,10 @@ final class Raft implements AutoCloseable {
                 client, server.getId(), groupId(), CallId.getAndIncrement(), next, HAND_ON_WITHIN_MS));
     }
 
-    /** Has another voter lead, if there is one and this node does; otherwise they would look for one only once they miss its word. */
-    void handOn(Optional<Long> next) throws IOException {
-        if (next.isPresent() && isLeader()) {
-            transferTo(peerId(next.get()));
+    /** Has another voter lead, if this node does; otherwise they would look for one only once they miss its word. */
+    void handOn(long next) throws IOException {
+        if (isLeader()) {
+            transferTo(peerId(next));
         }
     }
 

@@ -17,19 +17,17 @@ final class Seat {
 
     private final Path dir;
     private final long storeId;
-    private final RaftPost.Peers peers;
-    private final Runnable onElected;
+    private final LockPost post;
     private volatile Optional<Raft> raft = Optional.empty();
     private long notBeforeNanos = System.nanoTime();
     private long pauseNanos = PAUSE_NANOS;
     /** Invitations come every second; that they fail is said once. */
     private boolean isSilent;
 
-    Seat(Path dir, long storeId, RaftPost.Peers peers, Runnable onElected) {
+    Seat(Path dir, long storeId, LockPost post) {
         this.dir = dir;
         this.storeId = storeId;
-        this.peers = peers;
-        this.onElected = onElected;
+        this.post = post;
     }
 
     Path dir() {
@@ -66,8 +64,8 @@ final class Seat {
         }
         group.keep(dir);
         try {
-            Raft joined = Raft.start(dir, storeId, group, peers);
-            joined.machine().whenElected(onElected);
+            Raft joined = Raft.start(dir, storeId, group, post);
+            joined.machine().whenElected(() -> post.tellElected(group.id(), storeId));
             raft = Optional.of(joined);
             pauseNanos = PAUSE_NANOS;
             return joined;

@@ -4,6 +4,7 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
@@ -64,16 +65,18 @@ final class Voters {
 
     /**
      * Who of them should lead in the place of one that leaves. Nothing is decided until it has the whole log, so the furthest of
-     * those that answer.
+     * those that answer comes first.
      *
      * @param commitIndexes by store, as far as they are known
      */
-    static Optional<Long> heir(Set<Long> voters, ClusterView view, Map<Long, Long> commitIndexes) {
+    static List<Long> heirs(Set<Long> voters, ClusterView view, Map<Long, Long> commitIndexes) {
         return staying(voters, view)
-                .max(Comparator.comparing(NodeInfo::isReachable)
+                .sorted(Comparator.comparing(NodeInfo::isReachable)
                         .thenComparing(node -> !node.hangs())
-                        .thenComparing(node -> commitIndexes.getOrDefault(node.storeId(), -1L)))
-                .map(NodeInfo::storeId);
+                        .thenComparing(node -> commitIndexes.getOrDefault(node.storeId(), -1L))
+                        .reversed())
+                .map(NodeInfo::storeId)
+                .toList();
     }
 
     /** Whether those who stay have a majority without those whose disks hang, or nobody stays who could want one. */

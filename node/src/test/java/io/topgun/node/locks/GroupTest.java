@@ -11,10 +11,12 @@ import io.topgun.node.cluster.GivenDirectory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Replicas;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -51,7 +53,7 @@ class GroupTest {
             Directory directory = new GivenDirectory(
                     () -> new ClusterView(id, members.stream().map(Member::info).toList()));
             group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory));
-            kit.spawn(parentOf("system", parentOf("locks", Behaviors.receiveMessage(this::receive))), name);
+            kit.spawn(nodeWith(Behaviors.receiveMessage(this::receive)), name);
         }
 
         private Behavior<ClusterMessage> receive(ClusterMessage message) {
@@ -79,6 +81,11 @@ class GroupTest {
         }
     }
 
+    /** An actor whose path does for the address of a node. */
+    static Behavior<ClusterMessage> nodeWith(Behavior<ClusterMessage> locks) {
+        return parentOf("system", parentOf("locks", locks));
+    }
+
     private static Behavior<ClusterMessage> parentOf(String name, Behavior<ClusterMessage> child) {
         return Behaviors.setup(context -> {
             context.spawn(child, name);
@@ -87,8 +94,11 @@ class GroupTest {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         kit.shutdownTestKit();
+        for (Member member : members) {
+            member.group.raft().orElseThrow().close();
+        }
     }
 
     /** Of so many nodes, of which the first three vote. */
@@ -112,8 +122,10 @@ class GroupTest {
         Member successor = members.getLast();
         successor.awake = new CompletableFuture<>();
         leader.isLeaving = true;
-        leader.group.watch();
-        await().atMost(WITHIN).until(() -> successor.wasAsked);
+        await().atMost(WITHIN).until(() -> {
+            leader.group.watch();
+            return successor.wasAsked;
+        });
 
         CompletableFuture<Boolean> retired = leader.retire();
         assertInstanceOf(LockAnswer.Held.class, leader.ask());
@@ -123,17 +135,18 @@ class GroupTest {
         assertInstanceOf(LockAnswer.Elsewhere.class, leader.ask());
     }
 
-    /** As the one is that was restarted before it. */
+    /** Where no lock is asked for, it is as far as the others. */
     @Test
-    void shouldNotHandOnToAVoterThatIsBehind() {
+    void shouldHandOnToTheNextVoterWhenTheFirstHasJustGoneSilent() {
         Member leader = leaderOf(3);
-        Member behind = members.stream()
+        Member silent = members.stream()
                 .filter(one -> !one.id.equals(leader.id))
                 .findFirst()
                 .orElseThrow();
-        behind.awake = new CompletableFuture<>();
-        leader.ask();
-        leader.ask(); // by which the other one has heard that the first is agreed on
+        Raft raft = leader.group.raft().orElseThrow();
+        await().atMost(WITHIN)
+                .until(() -> Set.copyOf(raft.commitIndexes().values()).size() == 1);
+        silent.awake = new CompletableFuture<>();
         leader.isLeaving = true;
 
         assertTrue(leader.retire().join());

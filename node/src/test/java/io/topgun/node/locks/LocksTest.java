@@ -11,6 +11,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,11 +141,16 @@ class LocksTest {
         try {
             Standing.found(Set.of(1L)).keep(dir.resolve("1"));
             Locks locks = Locks.of(timeless.system(), directory, dir, 1);
-            NodeInfo silent = node("pekko://silent@127.0.0.1:1", 2, false);
+            TestProbe<ClusterMessage> asked = timeless.createTestProbe();
+            timeless.spawn(
+                    GroupTest.nodeWith(Behaviors.monitor(ClusterMessage.class, asked.ref(), Behaviors.ignore())),
+                    "silent");
+            NodeInfo silent = node(self.id().address() + "/user/silent", 2, false);
             directory.view = new ClusterView(self.id(), List.of(silent, self));
             CompletableFuture<LockAnswer> answer = locks.ask(
                             new LockRequest.Acquire("a", "me", 1_000, true), ANSWER_WITHIN.toMillis())
                     .toCompletableFuture();
+            asked.receiveMessage(ANSWER_WITHIN);
             directory.othersAre();
 
             locks.start();

@@ -208,7 +208,7 @@ abstract class RaftServers {
                 stop(store);
                 start(store); // as the leader has it done
             }
-            leader().handOn(Optional.of(store));
+            leader().handOn(store);
             return leads(server(store));
         });
     }
