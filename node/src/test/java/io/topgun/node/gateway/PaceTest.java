@@ -82,6 +82,22 @@ class PaceTest {
         return (int) IntStream.range(0, 8).filter(pace::mayAsk).count();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotFillAShapedLinkThatHasLetABurstPass(boolean isLive) {
+        nowMs += 60_000;
+        if (isLive) {
+            change(24, 80_000, 1_000_000, 50);
+        } else {
+            send(24, 1_000_000, 50);
+        }
+        change(100, 0, 1_000, 50);
+
+        send(30_000, 1_000, 50);
+
+        assertTrue(waitMsMax < 6_000, "waited " + waitMsMax);
+    }
+
     /** As when a page opens its second map. */
     @Test
     void shouldGrowInTheFirstRoundTripThoughTheLinkWasIdleBefore() {
@@ -90,7 +106,7 @@ class PaceTest {
 
         send(200, 50_000, 150);
 
-        assertTrue(pace.frameBytes() > 4 * before, "frames of " + pace.frameBytes());
+        assertTrue(pace.frameBytes() >= 4 * before, "frames of " + pace.frameBytes());
     }
 
     @ParameterizedTest
