@@ -25,8 +25,6 @@ final class Pace {
     private static final long WINDOW_BYTES_MAX = 16 << 20;
     /** A link that is shaped lets a burst pass at any speed. */
     private static final long SAMPLE_MS_MIN = 100;
-    /** The more so behind an idle time: what one burst shows is believed up to this. */
-    private static final long TRAIN_WINDOW_BYTES_MAX = 256 << 10;
 
     /** 100 Mbit/s. */
     private static final long FAST_BYTES_PER_MS = 12_500;
@@ -75,20 +73,11 @@ final class Pace {
      *
      * @param underWayBytes of those that were sent before it, not known to have arrived
      * @param sentWithinMs the time over which these were sent
-     * @param trainBytes those of them behind the first probe that was under way, less all live changes: these have room for a burst anyway
-     * @param trainMs the time since that one, which has no idle time from before a burst
      * @param heardBytes from the client until it went
      * @param liveBytes of live changes between the probe before and this one
      */
     private record Probe(
-            long sentBytes,
-            long atMs,
-            long underWayBytes,
-            long sentWithinMs,
-            long trainBytes,
-            long trainMs,
-            long heardBytes,
-            long liveBytes) {}
+            long sentBytes, long atMs, long underWayBytes, long sentWithinMs, long heardBytes, long liveBytes) {}
 
     Pace(int frameBytesMax, int chunkBytesMax, LongSupplier clockMs) {
         this.frameBytesMax = frameBytesMax;
@@ -194,14 +183,7 @@ final class Pace {
         long nowMs = clockMs.getAsLong();
         probedBytes = sentBytes;
         probes.add(new Probe(
-                sentBytes,
-                nowMs,
-                sentBytes - arrivedBytes,
-                nowMs - arrivedSentMs,
-                probes.isEmpty() ? 0 : Math.max(0, sentBytes - probes.element().sentBytes() - liveUnderWayBytes),
-                probes.isEmpty() ? 0 : nowMs - probes.element().atMs(),
-                heardBytes,
-                unprobedLiveBytes));
+                sentBytes, nowMs, sentBytes - arrivedBytes, nowMs - arrivedSentMs, heardBytes, unprobedLiveBytes));
         unprobedLiveBytes = 0;
         return sentBytes;
     }
@@ -234,12 +216,7 @@ final class Pace {
         if (tookMs > WINDOW_MS && uploadBytes(probe) == 0) {
             return Math.min(windowBytes, probe.underWayBytes() * WINDOW_MS / tookMs);
         }
-        long byAll = windowOf(probe.underWayBytes(), Math.max(tookMs, probe.sentWithinMs()));
-        long byTrain = Math.min(windowOf(probe.trainBytes(), probe.trainMs() + tookMs), TRAIN_WINDOW_BYTES_MAX);
-        return Math.max(windowBytes, Math.max(byAll, byTrain));
-    }
-
-    private static long windowOf(long bytes, long withinMs) {
-        return bytes * WINDOW_MS / Math.max(withinMs, SAMPLE_MS_MIN);
+        long withinMs = Math.max(Math.max(tookMs, probe.sentWithinMs()), SAMPLE_MS_MIN);
+        return Math.max(windowBytes, probe.underWayBytes() * WINDOW_MS / withinMs);
     }
 }

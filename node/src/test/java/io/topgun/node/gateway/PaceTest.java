@@ -83,33 +83,6 @@ class PaceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldNotFillAShapedLinkThatHasLetABurstPass(boolean isLive) {
-        nowMs += 60_000;
-        if (isLive) {
-            change(24, 80_000, 1_000_000, 50);
-        } else {
-            send(24, 1_000_000, 50);
-        }
-        change(100, 0, 1_000, 50);
-
-        send(30_000, 1_000, 50);
-
-        assertTrue(waitMsMax < 6_000, "waited " + waitMsMax);
-    }
-
-    /** As when a page opens its second map. */
-    @Test
-    void shouldGrowInTheFirstRoundTripThoughTheLinkWasIdleBefore() {
-        int before = pace.frameBytes();
-        nowMs += 60_000;
-
-        send(200, 50_000, 150);
-
-        assertTrue(pace.frameBytes() >= 4 * before, "frames of " + pace.frameBytes());
-    }
-
-    @ParameterizedTest
     @CsvSource({"50, 400, true", "10000, 5, true", "50000, 150, true", "300000, 150, false", "1000000, 1, false"})
     void shouldTellASlowLinkFromAFastOne(int kbitPerSecond, int roundTripMs, boolean isSlow) {
         send(30_000, kbitPerSecond, roundTripMs);
