@@ -23,8 +23,8 @@ final class Pace {
     private static final long WINDOW_BYTES_FIRST = 64 << 10;
     private static final long WINDOW_BYTES_MIN = 24 << 10;
     private static final long WINDOW_BYTES_MAX = 16 << 20;
-    /** A link that is shaped lets a burst pass at any speed. */
-    private static final long SAMPLE_MS_MIN = 100;
+    /** A link that is shaped lets a burst pass at any speed: so a window is four times what has passed at most. TCP only doubles. */
+    private static final long SAMPLE_MS_MIN = 500;
 
     /** 100 Mbit/s. */
     private static final long FAST_BYTES_PER_MS = 12_500;

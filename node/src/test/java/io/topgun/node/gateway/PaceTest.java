@@ -82,6 +82,16 @@ class PaceTest {
         return (int) IntStream.range(0, 8).filter(pace::mayAsk).count();
     }
 
+    /** A token bucket of 256 KiB. */
+    @Test
+    void shouldNotSendMegabytesToAShapedLinkThatHasLetTheFirstChunksPass() {
+        send(20, 1_000_000, 50);
+
+        send(30_000, 1_600, 50);
+
+        assertTrue(waitMsMax < 10_000, "waited " + waitMsMax);
+    }
+
     @ParameterizedTest
     @CsvSource({"50, 400, true", "10000, 5, true", "50000, 150, true", "300000, 150, false", "1000000, 1, false"})
     void shouldTellASlowLinkFromAFastOne(int kbitPerSecond, int roundTripMs, boolean isSlow) {
