@@ -311,20 +311,21 @@ final class Group {
     }
 
     private boolean tryToRetire(long patienceNanos) {
-        boolean isDispensable = false;
+        Optional<Set<Long>> voters = Optional.empty();
         try {
             if (seat.raft().isEmpty()) {
                 return !seat.isKept(); // else it may have a vote, and has not come to take part yet
             }
-            Set<Long> voters = awaitOtherVoters(patienceNanos);
-            isDispensable = !voters.contains(storeId) || Voters.areEnough(voters, directory.view());
+            voters = Optional.of(awaitOtherVoters(patienceNanos));
             handOnBetweenChanges(seat.raft().orElseThrow(), patienceNanos);
         } catch (IOException | RuntimeException e) {
             LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return isDispensable;
+        // Only now: another voter may have been lost meanwhile.
+        return voters.filter(all -> !all.contains(storeId) || Voters.areEnough(all, directory.view()))
+                .isPresent();
     }
 
     /** Where a node without a vote stays, that may just be getting the one of this node. */

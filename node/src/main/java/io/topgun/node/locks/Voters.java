@@ -64,18 +64,18 @@ final class Voters {
     }
 
     /**
-     * Who of them should lead in the place of one that leaves. Nothing is decided until it has the whole log, so the furthest of
-     * those that answer comes first.
+     * Who of them should lead in the place of one that leaves. Nothing is decided until it has the whole log, so the furthest
+     * comes first; none that is silent or whose disk hangs, if there is another.
      *
      * @param commitIndexes by store, as far as they are known
      */
     static List<Long> heirs(Set<Long> voters, ClusterView view, Map<Long, Long> commitIndexes) {
-        return staying(voters, view)
-                .sorted(Comparator.comparing(NodeInfo::isReachable)
-                        .thenComparing(node -> !node.hangs())
-                        .thenComparing(node -> commitIndexes.getOrDefault(node.storeId(), -1L))
-                        .reversed())
+        List<NodeInfo> sound = staying(voters, view)
+                .filter(node -> node.isReachable() && !node.hangs())
+                .toList();
+        return (sound.isEmpty() ? staying(voters, view) : sound.stream())
                 .map(NodeInfo::storeId)
+                .sorted(Comparator.comparing(store -> -commitIndexes.getOrDefault(store, -1L)))
                 .toList();
     }
 

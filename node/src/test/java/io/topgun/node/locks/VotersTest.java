@@ -119,7 +119,7 @@ class VotersTest {
                 node(1, true, true), faulty(2, false, NodeInfo.HANGS), node(3, true, false), node(4, true, false));
         ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);
 
-        assertEquals(List.of(3L, 4L, 2L), Voters.heirs(Set.of(1L, 2L, 3L, 4L), view, Map.of(2L, 9L)));
+        assertEquals(List.of(3L, 4L), Voters.heirs(Set.of(1L, 2L, 3L, 4L), view, Map.of(2L, 9L)));
         assertEquals(List.of(2L), Voters.heirs(Set.of(1L, 2L), view, Map.of()));
         assertFalse(Voters.areEnough(Set.of(1L, 2L, 3L, 4L), view));
         assertTrue(Voters.areEnough(Set.of(2L, 3L, 4L), view));
@@ -132,8 +132,7 @@ class VotersTest {
         ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);
 
         assertEquals(
-                List.of(4L, 3L, 2L),
-                Voters.heirs(Set.of(1L, 2L, 3L, 4L), view, Map.of(1L, 9L, 2L, 9L, 3L, 7L, 4L, 8L)));
+                List.of(4L, 3L), Voters.heirs(Set.of(1L, 2L, 3L, 4L), view, Map.of(1L, 9L, 2L, 9L, 3L, 7L, 4L, 8L)));
     }
 
     /** The one that is gone would not get it back. */
