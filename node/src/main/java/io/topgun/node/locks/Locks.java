@@ -7,8 +7,8 @@ import io.topgun.node.cluster.NodeInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,13 +35,15 @@ public final class Locks {
     private final LockPost post;
     private final Group group;
     private final AtomicBoolean isUndecided = new AtomicBoolean();
-    /** The answers that are awaited, with the store of the node that was asked. */
-    private final Map<CompletableFuture<LockAnswer>, Long> awaited = new ConcurrentHashMap<>();
+    private final Set<Question> open = ConcurrentHashMap.newKeySet();
     /** The store of the node that was said to decide; 0 if nobody was. */
     private final AtomicLong leader = new AtomicLong();
 
     /** Whether it took part in its last run, and does not yet in this one. */
     private volatile boolean isMissed;
+
+    /** To the node of a store. */
+    private record Question(long to, CompletableFuture<LockAnswer> answer) {}
 
     private Locks(Directory directory, LockPost post, Group group, boolean isMissed) {
         this.isMissed = isMissed;
@@ -82,11 +84,11 @@ public final class Locks {
     /** Whoever else was asked may be the leader that was lost, whose silence takes seconds to tell. */
     private void turnTo(long elected) {
         leader.set(elected);
-        awaited.forEach((answer, asked) -> {
-            if (asked != elected) {
-                answer.complete(new LockAnswer.Elsewhere(elected));
+        for (Question question : open) {
+            if (question.to() != elected) {
+                question.answer().complete(new LockAnswer.Elsewhere(elected));
             }
-        });
+        }
     }
 
     /**
@@ -164,8 +166,9 @@ public final class Locks {
         CompletableFuture<LockAnswer> answer = post.ask(node, request, waitMs)
                 .exceptionally(failure -> new LockAnswer.Unknown("no answer of who decides"))
                 .toCompletableFuture();
-        awaited.put(answer, node.storeId());
-        return answer.whenComplete((given, failure) -> awaited.remove(answer));
+        Question question = new Question(node.storeId(), answer);
+        open.add(question);
+        return answer.whenComplete((given, failure) -> open.remove(question));
     }
 
     /** Who decides, as far as that is known, else one after the other. */

@@ -75,7 +75,7 @@ final class Voters {
                 .toList();
         return (sound.isEmpty() ? staying(voters, view) : sound.stream())
                 .map(NodeInfo::storeId)
-                .sorted(Comparator.comparing(store -> -commitIndexes.getOrDefault(store, -1L)))
+                .sorted(Comparator.comparingLong(store -> -commitIndexes.getOrDefault(store, -1L)))
                 .toList();
     }
 
