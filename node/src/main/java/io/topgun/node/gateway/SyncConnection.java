@@ -125,12 +125,18 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     }
 
     private Future<?> after(Duration time, Runnable task) {
-        Runnable unlessGone = () -> {
+        return context().executor().schedule(() -> runOrClose(task), time.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** For tasks of the event loop, which only logs a failure: the session would go on without the frame that got no buffer. */
+    private void runOrClose(Runnable task) {
+        try {
             if (!gone) {
                 task.run();
             }
-        };
-        return context().executor().schedule(unlessGone, time.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            exceptionCaught(context(), e);
+        }
     }
 
     /** At once, as the next turn depends on what it asks. */
@@ -163,17 +169,13 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     }
 
     private void takeNews() {
-        try {
-            if (!gone) {
-                news.tell(session());
-                if (!context().channel().isWritable()) {
-                    session().onSocketFull();
-                }
-                pump();
+        runOrClose(() -> {
+            news.tell(session());
+            if (!context().channel().isWritable()) {
+                session().onSocketFull();
             }
-        } catch (RuntimeException | OutOfMemoryError e) {
-            exceptionCaught(context(), e); // or it would go on without the rest, or the frame that got no buffer
-        }
+            pump();
+        });
     }
 
     @Override
@@ -318,7 +320,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     private void pumpSoon() {
         if (!pumpIsDue) {
             pumpIsDue = true;
-            context().executor().execute(this::pump);
+            context().executor().execute(() -> runOrClose(this::pump));
         }
     }
 

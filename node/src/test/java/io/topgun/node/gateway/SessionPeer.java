@@ -45,6 +45,7 @@ final class SessionPeer {
     final List<Asked> asked = new ArrayList<>();
     long delayMs;
     final List<Apply> submitted = new ArrayList<>();
+    final SessionSettings settings;
     final Session session;
     final ManualLoop loop = new ManualLoop(Integer.MAX_VALUE);
     final Turns.Share share = loop.turns.share(() -> session().onTurnToRead());
@@ -98,7 +99,7 @@ final class SessionPeer {
 
     private SessionPeer(int frameBytes, int outboxBytesMax, int readsMax, int chunkBytes, Level level) {
         this.level = level;
-        SessionSettings settings = new SessionSettings(
+        settings = new SessionSettings(
                 Limits.defaults(),
                 Access.of(List.of(), ConfigFactory.parseResources("topgun.conf").getConfig("topgun.auth.jwt")),
                 frameBytes,
