@@ -213,13 +213,19 @@ final class LockMachine extends BaseStateMachine {
         isPaused = false;
     }
 
+    /** Only the thread that applies the log waits for the disk: a leader has to find out that this hangs, and give way. */
     @Override
-    public synchronized long takeSnapshot() throws IOException {
-        memory.keepVoters(lastVoters);
-        TermIndex last = getLastAppliedTermIndex();
-        File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
+    public long takeSnapshot() throws IOException {
         CborWriter bytes = new CborWriter();
-        table.write(bytes);
+        LogEntryProto voters;
+        TermIndex last;
+        synchronized (this) {
+            table.write(bytes);
+            voters = lastVoters;
+            last = getLastAppliedTermIndex();
+        }
+        memory.keepVoters(voters);
+        File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
         MD5Hash digest = MD5Hash.newInstance(MD5FileUtil.newMD5().digest(bytes.toByteArray()));
         MD5FileUtil.saveMD5File(file, digest); // first: a snapshot without it would not be read
         WholeFile.replace(file.toPath(), bytes.toByteArray());

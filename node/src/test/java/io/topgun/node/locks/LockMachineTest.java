@@ -1,5 +1,6 @@
 package io.topgun.node.locks;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.Logger;
@@ -7,6 +8,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,5 +37,21 @@ class LockMachineTest {
         assertEquals(1, machine.waiting());
         next.complete(null);
         assertEquals(0, machine.waiting());
+    }
+
+    /** Else a leader would take no request, and not look whether to give way. */
+    @Test
+    void shouldTellItsTimeWhileASnapshotWaitsForTheDisk(@TempDir Path dir) throws Exception {
+        RaftMemory memory = new RaftMemory(dir, RaftServers.GROUP);
+        LockMachine machine = new LockMachine(() -> 0, memory);
+        Thread applying = Thread.ofPlatform().unstarted(new FutureTask<>(machine::takeSnapshot));
+
+        synchronized (memory) { // as who syncs the term
+            applying.start();
+            await().until(() -> applying.getState() == Thread.State.BLOCKED);
+
+            assertEquals(1, CompletableFuture.supplyAsync(machine::nowMs).get(30, TimeUnit.SECONDS));
+        }
+        applying.join();
     }
 }
