@@ -36,7 +36,7 @@ public final class Locks {
     private final Group group;
     private final AtomicBoolean isUndecided = new AtomicBoolean();
     private final Set<Question> open = ConcurrentHashMap.newKeySet();
-    /** The store of the node that was said to decide; 0 if nobody was. */
+    /** The store of the node that has decided last, or was said to; 0 if there is none. */
     private final AtomicLong leader = new AtomicLong();
 
     /** Whether it took part in its last run, and does not yet in this one. */
@@ -70,7 +70,8 @@ public final class Locks {
         isMissed = false;
     }
 
-    private void receive(ClusterMessage message) {
+    /** Takes what a node has sent. */
+    void receive(ClusterMessage message) {
         if (message instanceof LockPost.Elected elected) {
             // Not to what is left of another group, which knows nothing of the locks that are held.
             if (group.raft().map(Raft::id).equals(Optional.of(elected.group()))) {
@@ -145,21 +146,24 @@ public final class Locks {
     private CompletionStage<LockAnswer> ask(LockRequest request, long untilNanos, long lastNanos, int attempt) {
         long leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime()));
         long known = leader.get();
-        return askOnce(whom(known, attempt), request, Math.min(leftMs, SLICE_MS))
-                .thenCompose(answer -> {
-                    if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
-                        return ask(request, untilNanos, lastNanos, attempt);
-                    }
-                    if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
-                        return CompletableFuture.completedFuture(answer);
-                    }
-                    long named = answer instanceof LockAnswer.Elsewhere elsewhere ? elsewhere.leader() : 0;
-                    // What was heard meanwhile is newer than this answer, or than its absence.
-                    long next = leader.updateAndGet(now -> now == known || now == 0 ? named : now);
-                    boolean isTold = next != known && next != 0;
-                    return CompletableFuture.runAsync(() -> {}, isTold ? Runnable::run : SOON)
-                            .thenCompose(then -> ask(request, untilNanos, lastNanos, attempt + 1));
-                });
+        NodeInfo node = whom(known, attempt);
+        return askOnce(node, request, Math.min(leftMs, SLICE_MS)).thenCompose(answer -> {
+            if (!(answer instanceof LockAnswer.Undecided)) {
+                leader.compareAndSet(known, node.storeId()); // those without a vote cannot name it
+            }
+            if (answer instanceof LockAnswer.Taken && System.nanoTime() < untilNanos) {
+                return ask(request, untilNanos, lastNanos, attempt);
+            }
+            if (!(answer instanceof LockAnswer.Undecided) || System.nanoTime() >= lastNanos) {
+                return CompletableFuture.completedFuture(answer);
+            }
+            long named = answer instanceof LockAnswer.Elsewhere elsewhere ? elsewhere.leader() : 0;
+            // What was heard meanwhile is newer than this answer, or than its absence.
+            long next = leader.updateAndGet(now -> now == known || now == 0 ? named : now);
+            boolean isTold = next != known && next != 0;
+            return CompletableFuture.runAsync(() -> {}, isTold ? Runnable::run : SOON)
+                    .thenCompose(then -> ask(request, untilNanos, lastNanos, attempt + 1));
+        });
     }
 
     private CompletionStage<LockAnswer> askOnce(NodeInfo node, LockRequest request, long waitMs) {

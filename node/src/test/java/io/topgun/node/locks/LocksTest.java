@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
@@ -141,16 +142,12 @@ class LocksTest {
         try {
             Standing.found(Set.of(1L)).keep(dir.resolve("1"));
             Locks locks = Locks.of(timeless.system(), directory, dir, 1);
-            TestProbe<ClusterMessage> asked = timeless.createTestProbe();
-            timeless.spawn(
-                    GroupTest.nodeWith(Behaviors.monitor(ClusterMessage.class, asked.ref(), Behaviors.ignore())),
-                    "silent");
-            NodeInfo silent = node(self.id().address() + "/user/silent", 2, false);
-            directory.view = new ClusterView(self.id(), List.of(silent, self));
+            Stub silent = stub(timeless, 2, Optional.empty());
+            directory.view = new ClusterView(self.id(), List.of(silent.node(), self));
             CompletableFuture<LockAnswer> answer = locks.ask(
                             new LockRequest.Acquire("a", "me", 1_000, true), ANSWER_WITHIN.toMillis())
                     .toCompletableFuture();
-            asked.receiveMessage(ANSWER_WITHIN);
+            silent.asked().receiveMessage(ANSWER_WITHIN);
             directory.othersAre();
 
             locks.start();
@@ -159,6 +156,56 @@ class LocksTest {
         } finally {
             timeless.shutdownTestKit();
         }
+    }
+
+    /** What is left of another group knows nothing of the locks that are held. */
+    @Test
+    void shouldNotTurnToWhoIsElectedInAnotherGroup() throws IOException {
+        Standing own = founded(1, 2);
+        own.keep(dir.resolve("1"));
+        Stub foreign = stub(kit, 3, Optional.of(new LockAnswer.Held(3)));
+        Stub leader = stub(kit, 2, Optional.of(new LockAnswer.Held(2)));
+        directory.view = new ClusterView(self.id(), List.of(leader.node(), foreign.node(), self));
+        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        locks.start();
+
+        locks.receive(new LockPost.Elected(founded(2, 3).id(), 3));
+        assertEquals(new LockAnswer.Held(2), acquire(locks, "a").join());
+
+        locks.receive(new LockPost.Elected(own.id(), 3));
+        assertEquals(new LockAnswer.Held(3), acquire(locks, "a").join());
+    }
+
+    /** A node without a vote never hears of a leader, and one that was away has missed the word of its election. */
+    @Test
+    void shouldAskWhoHasDecidedLastWhenNobodyNamesALeader() {
+        Stub voteless = stub(kit, 2, Optional.of(new LockAnswer.Elsewhere(0)));
+        Stub leader = stub(kit, 3, Optional.of(new LockAnswer.Held(1)));
+        directory.view = new ClusterView(self.id(), List.of(voteless.node(), leader.node(), self));
+        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
+        voteless.asked().receiveMessage(ANSWER_WITHIN);
+
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
+
+        voteless.asked().expectNoMessage(Duration.ZERO);
+    }
+
+    /** Another node, and what it was asked. */
+    private record Stub(NodeInfo node, TestProbe<ClusterMessage> asked) {}
+
+    /** One that gives the same answer to all, or none. */
+    private Stub stub(ActorTestKit in, long store, Optional<LockAnswer> answer) {
+        TestProbe<ClusterMessage> asked = in.createTestProbe();
+        Behavior<ClusterMessage> answering = Behaviors.receiveMessage(message -> {
+            asked.ref().tell(message);
+            if (message instanceof LockPost.Ask ask) {
+                answer.ifPresent(ask.replyTo()::tell);
+            }
+            return Behaviors.same();
+        });
+        in.spawn(GroupTest.nodeWith(answering), "node" + store);
+        return new Stub(node(self.id().address() + "/user/node" + store, store, false), asked);
     }
 
     /** The founder of that one was cut off before it gave a lock; once all whom it sees do, it gives what the other has given. */
