@@ -248,7 +248,10 @@ final class Group {
     }
 
     private void adjust(Raft here) throws IOException {
-        here.giveWayIfStuck();
+        if (here.isStuck()) {
+            LOG.warn("Others are to decide about locks: the disk does not answer in time");
+            giveWay(here);
+        }
         if (!here.isLeader() || !here.standing().hasDecided()) {
             return;
         }
@@ -303,11 +306,23 @@ final class Group {
         seat.raft()
                 .ifPresent(here -> threads.execute(() -> {
                     try {
-                        here.stepDown();
+                        giveWay(here);
                     } catch (IOException | RuntimeException e) {
                         LOG.info("Others will decide about locks once they miss this node: {}", e.getMessage());
                     }
                 }));
+    }
+
+    /** Without a successor the others first wait out their timeouts. It does not wait for a second one, as it gives no lock itself. */
+    private void giveWay(Raft here) throws IOException {
+        try {
+            List<Long> heirs = heirs(here);
+            if (!heirs.isEmpty()) {
+                here.handOn(heirs.getFirst());
+            }
+        } finally {
+            here.stepDown();
+        }
     }
 
     private boolean tryToRetire(long patienceNanos) {
@@ -324,8 +339,11 @@ final class Group {
             Thread.currentThread().interrupt();
         }
         // Only now: another voter may have been lost meanwhile.
-        return voters.filter(all -> !all.contains(storeId) || Voters.areEnough(all, directory.view()))
-                .isPresent();
+        return voters.filter(all -> !isNeeded(all)).isPresent();
+    }
+
+    private boolean isNeeded(Set<Long> voters) {
+        return voters.contains(storeId) && !Voters.areEnough(voters, directory.view());
     }
 
     /** Where a node without a vote stays, that may just be getting the one of this node. */
@@ -353,6 +371,7 @@ final class Group {
 
     private List<Long> heirs(Raft here) throws IOException {
         return Voters.heirs(here.voters(), directory.view(), here.commitIndexes()).stream()
+                .filter(heir -> heir != storeId)
                 .limit(HEIRS_MAX)
                 .toList();
     }
@@ -360,7 +379,7 @@ final class Group {
     private Set<Long> awaitOtherVoters(long patienceNanos) throws IOException, InterruptedException {
         Set<Long> voters = seat.raft().orElseThrow().voters();
         long untilNanos = System.nanoTime() + patienceNanos;
-        while (!Voters.areEnough(voters, directory.view()) && System.nanoTime() < untilNanos) {
+        while (isNeeded(voters) && System.nanoTime() < untilNanos) {
             watch();
             do { // amid a change the voters are those that are not agreed on yet
                 TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);

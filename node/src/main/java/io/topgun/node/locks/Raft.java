@@ -42,12 +42,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This node's part in the group whose voters agree on one order of requests: a server of Apache Ratis with a {@link LockMachine}. */
 final class Raft implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Raft.class);
     private static final long HAND_ON_WITHIN_MS = 2_000;
     private static final long END_WITHIN_MS = 10_000;
 
@@ -297,17 +294,14 @@ final class Raft implements AutoCloseable {
     }
 
     /**
-     * Has others lead if the log does not get to the disk here; to be called about once a second. Ratis decides nothing that its leader has
-     * not flushed, and the heartbeats go on.
+     * Whether this node leads, its log does not get to the disk, and others could do without it; to be asked about once a second. Ratis decides
+     * nothing that its leader has not flushed, and the heartbeats go on.
      */
-    void giveWayIfStuck() throws IOException {
+    boolean isStuck() throws IOException {
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         RaftLog log = division().getRaftLog();
         boolean isElected = division().getInfo().isLeader(); // not ready while its first entry waits
-        if (isElected && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex(), nowMs) && voters().size() > 2) {
-            LOG.warn("Others are to decide about locks: the disk does not answer in time");
-            stepDown();
-        }
+        return isElected && unflushed.isStuck(log.getFlushIndex(), log.getNextIndex(), nowMs) && voters().size() > 2;
     }
 
     /** Has the others find another leader, if this node is it. */

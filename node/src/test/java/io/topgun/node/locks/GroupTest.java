@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.Behavior;
@@ -46,6 +47,8 @@ class GroupTest {
         private volatile CompletableFuture<Void> awake = CompletableFuture.completedFuture(null);
 
         private volatile boolean wasAsked;
+        /** Whether a leader has told it to stand. */
+        private volatile boolean wasNamed;
 
         Member(long store) {
             String name = "node" + store;
@@ -57,8 +60,11 @@ class GroupTest {
         }
 
         private Behavior<ClusterMessage> receive(ClusterMessage message) {
-            if (message instanceof RaftPost.Question) {
+            if (message instanceof RaftPost.Question question) {
                 wasAsked = true;
+                if (question.kind() == RaftPost.Kind.ELECTION) {
+                    wasNamed = true;
+                }
                 var unused = awake.thenRun(() -> group.receive(message));
             } else {
                 group.receive(message);
@@ -106,6 +112,10 @@ class GroupTest {
         for (int store = 1; store <= nodes; store++) {
             members.add(new Member(store));
         }
+        return awaitLeader();
+    }
+
+    private Member awaitLeader() {
         return await().atMost(WITHIN).until(this::leader, Optional::isPresent).orElseThrow();
     }
 
@@ -152,5 +162,32 @@ class GroupTest {
         assertTrue(leader.retire().join());
 
         assertInstanceOf(LockAnswer.Elsewhere.class, leader.ask());
+    }
+
+    @Test
+    void shouldNotWaitForAnybodyWhenItLeavesAndNeverHadAVote() throws Exception {
+        leaderOf(4);
+        Member voteless = members.getLast();
+        voteless.isLeaving = true;
+
+        assertTrue(voteless.group
+                .retire(Duration.ofDays(1).toMillis())
+                .toCompletableFuture()
+                .get(WITHIN.toSeconds(), TimeUnit.SECONDS));
+    }
+
+    /** Twice, as it is no leaver, and so may be the first of the voters that stay. */
+    @Test
+    void shouldNameASuccessorWhenTheLeaderGivesWay() {
+        leaderOf(3);
+        for (int i = 0; i < 2; i++) {
+            Member leader = awaitLeader();
+            members.forEach(member -> member.wasNamed = false);
+
+            leader.group.stepDown();
+
+            await().atMost(WITHIN)
+                    .until(() -> leader().filter(next -> next.wasNamed).isPresent());
+        }
     }
 }

@@ -70,7 +70,9 @@ class RaftTest extends RaftServers {
         mute.clear();
 
         await().atMost(PATIENCE).until(() -> {
-            server(1).giveWayIfStuck();
+            if (server(1).isStuck()) {
+                server(1).stepDown();
+            }
             return leaderNow().isPresent();
         });
 
