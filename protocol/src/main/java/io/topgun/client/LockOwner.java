@@ -3,10 +3,10 @@ package io.topgun.client;
 import io.topgun.client.LockAnswer.Kind;
 import java.net.ConnectException;
 import java.net.URI;
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -29,7 +29,9 @@ final class LockOwner {
     private final Optional<Supplier<String>> tokens;
     private final String resource;
     private final long leaseMs;
-    private Iterator<URI> others = Collections.emptyIterator();
+    /** In this round. */
+    private final Set<URI> asked = new HashSet<>();
+
     private URI node;
     private volatile Optional<String> token = Optional.empty();
     private CompletableFuture<?> fetching = CompletableFuture.completedFuture(null);
@@ -40,7 +42,7 @@ final class LockOwner {
 
     private int nodeCount;
 
-    /** {@code nodes} gives their addresses of {@code /sync}, the best first, whenever all of the last ones were asked. */
+    /** {@code nodes} gives their addresses of {@code /sync}, the best first. */
     LockOwner(String lock, Supplier<List<URI>> nodes, Optional<Supplier<String>> tokens, long leaseMs) {
         this.nodes = nodes;
         this.tokens = tokens;
@@ -49,18 +51,21 @@ final class LockOwner {
         this.node = next();
     }
 
+    /** Of those that there are now: a lock may be held while all nodes are replaced. */
     private URI next() {
-        if (!others.hasNext()) {
-            List<URI> all = nodes.get();
-            nodeCount = all.size();
-            others = all.iterator();
+        List<URI> all = nodes.get();
+        nodeCount = all.size();
+        if (asked.containsAll(all)) {
+            asked.clear();
         }
-        return others.next();
+        URI next = all.stream().filter(one -> !asked.contains(one)).findFirst().orElseThrow();
+        asked.add(next);
+        return next;
     }
 
-    /** Whether it is time to give up: several requests in a row have brought no answer. */
+    /** Whether it is time to give up: several requests in a row have brought no answer, or no node has its port open. */
     boolean isStranded() {
-        return failures >= Math.max(TRIES, Math.min(TRIES + closedPorts, nodeCount));
+        return failures - closedPorts >= TRIES || closedPorts >= Math.max(TRIES, nodeCount);
     }
 
     LockAnswer acquire(long waitMs) throws InterruptedException {
@@ -98,6 +103,7 @@ final class LockOwner {
         } else {
             failures = 0;
             closedPorts = 0;
+            asked.retainAll(Set.of(node));
         }
         return answer;
     }

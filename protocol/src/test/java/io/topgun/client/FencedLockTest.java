@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +153,44 @@ class FencedLockTest {
         assertTrue(hold.isHeld());
         hold.close();
         assertFalse(nodes.isHeld(NAME));
+    }
+
+    /** The machines of the others are gone, and their addresses silent. */
+    @Test
+    void shouldBeKeptThroughANodeThatHasComeSinceItWasAcquired() throws Exception {
+        AtomicReference<List<LockNodes.Node>> known = new AtomicReference<>(List.of(first, second));
+        Supplier<List<URI>> uris = () ->
+                known.get().stream().map(node -> Addresses.sync(node.address())).toList();
+        Hold hold = acquire(new Locks(uris, Optional.of(() -> LockNodes.TOKEN), Runnable::run, LEASE_MS).get(NAME));
+        LockNodes.Node later = nodes.start();
+        known.set(List.of(later));
+        second.hang();
+        first.die();
+
+        later.awaitRequest("fence=" + hold.fence());
+
+        assertTrue(hold.isHeld());
+        hold.close();
+    }
+
+    /** The leader of three is killed, and the others elect the next. */
+    @Test
+    void shouldNotCountAClosedPortAmongItsTries() throws Exception {
+        LockNodes.Node killed = nodes.start();
+        killed.die();
+        first.refuse(503);
+        second.refuse(503);
+        LockOwner owner = locks(() -> LockNodes.TOKEN, LEASE_MS, Stream.of(killed, first, second))
+                .owner(NAME);
+        for (int i = 0; i < 3; i++) {
+            owner.acquire(0);
+        }
+        assertFalse(owner.isStranded());
+
+        owner.acquire(0);
+        owner.acquire(0);
+
+        assertTrue(owner.isStranded());
     }
 
     @Test
