@@ -122,6 +122,10 @@ public final class Locks {
 
     /** Answers a request; where another owner has the lock, after so long at the latest. */
     public CompletionStage<LockAnswer> ask(LockRequest request, long waitMs) {
+        ClusterView view = directory.view();
+        if (!view.isComplete() && view.nodes().size() == 1) { // another node would answer at once
+            return CompletableFuture.completedFuture(new LockAnswer.Unknown("this node is in no cluster"));
+        }
         long nowNanos = System.nanoTime();
         return ask(
                         request,

@@ -191,6 +191,14 @@ class LocksTest {
         voteless.asked().expectNoMessage(Duration.ZERO);
     }
 
+    @Test
+    void shouldSendWhoAsksOnAtOnceBeforeItHasJoined() {
+        directory.view = new ClusterView(self.id(), List.of(self), false);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+
+        assertInstanceOf(LockAnswer.Unknown.class, acquire(locks, "a").getNow(new LockAnswer.Lost()));
+    }
+
     /** Another node, and what it was asked. */
     private record Stub(NodeInfo node, TestProbe<ClusterMessage> asked) {}
 
