@@ -45,6 +45,11 @@ record Placed(List<Set<String>> open, Map<String, Map<Integer, Integer>> numbers
         return node -> nodes.contains(node.id().address());
     }
 
+    /** Whether a slot has its place on any node. */
+    boolean has(Slot slot) {
+        return numbers.values().stream().anyMatch(own -> own.getOrDefault(slot.partition(), -1) == slot.replica());
+    }
+
     /** The slot of a partition that has its place on a node; -1 if there is none. */
     int slot(NodeInfo node, int partition) {
         return numbers.getOrDefault(node.id().address(), Map.of()).getOrDefault(partition, -1);

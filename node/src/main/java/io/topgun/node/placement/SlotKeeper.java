@@ -39,8 +39,6 @@ import org.apache.pekko.cluster.typed.Cluster;
  */
 public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private static final Duration EVERY = Duration.ofMillis(250);
-    /** How long a slot may take from being asked for to being told to run. */
-    private static final long PATIENCE_MS = 3_000;
 
     /** What a keeper is told. */
     public sealed interface Command {}
@@ -63,9 +61,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private final Vacancies vacancies;
     private final Leftovers leftovers;
     private final Cluster cluster;
-    /** When a slot of a partition was asked for. */
-    private final Map<Integer, Long> asked = new HashMap<>();
-
+    private final AskedSlots asked = new AskedSlots();
     private final Map<Slot, ActorRef<PartitionReplica.Command>> running = new HashMap<>();
     private Set<NodeId> leavers = Set.of();
     private boolean isAsking;
@@ -230,18 +226,10 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         long nowMs = NodeClock.awakeMs();
         vacancies.observe(view, nowMs);
         startEmpty(placed, view); // first: with what is placed their partitions lack nothing
-        asked.values().removeIf(at -> nowMs - at >= PATIENCE_MS);
-        Set<Integer> waiting = Set.copyOf(asked.keySet());
-        for (Slot slot : vacancies.missing(
+        List<Slot> missing = vacancies.missing(
                 view,
                 placed::openTo,
-                (node, partition) -> Math.max(directory.slot(node, partition), placed.slot(node, partition)))) {
-            // Else what was asked for and has no place yet would be asked for again, under a number that was given up
-            // meanwhile.
-            if (!waiting.contains(slot.partition())) {
-                asked.put(slot.partition(), nowMs);
-                regions.start(slot);
-            }
-        }
+                (node, partition) -> Math.max(directory.slot(node, partition), placed.slot(node, partition)));
+        asked.next(missing, placed, nowMs).forEach(regions::start);
     }
 }
