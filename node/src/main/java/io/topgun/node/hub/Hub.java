@@ -177,7 +177,8 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         downlinks = new Downlinks(self, ports.peers(), ports.clock());
         refs = new Refs(view.own());
         ports.directory().listen(seen -> settleSoon());
-        ports.here().watch(partition -> settleSoon());
+        // One that comes is in the next view, with all others that have come by then.
+        ports.here().watch(partition -> ports.here().of(partition).ifPresentOrElse(come -> {}, this::settleSoon));
     }
 
     @Override
