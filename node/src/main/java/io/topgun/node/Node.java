@@ -94,6 +94,7 @@ final class Node {
     private final Selections selections = new Selections();
     private final RocksPersistence store;
     private final Path storeDir;
+    private final long[] logEnds;
     private final Incarnations incarnations;
     private final Membership membership;
     private final DistributedDirectory directory;
@@ -125,7 +126,8 @@ final class Node {
         vitals = Vitals.of(system);
         store = RocksPersistence.get(system);
         storeDir = Path.of(settings.config().getString(RocksPersistence.CONFIG + ".dir"));
-        incarnations = StoredPartitions.begin(store, storeDir.resolve("incarnations"));
+        logEnds = StoredPartitions.ends(store);
+        incarnations = StoredPartitions.begin(store, logEnds, storeDir.resolve("incarnations"));
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store), membership.lastSeen(seeds));
         troubles = new Troubles(store, clock, membership, directory);
@@ -153,7 +155,7 @@ final class Node {
     }
 
     private CompletionStage<Started> run(NodeSettings settings) {
-        var found = CompletableFuture.supplyAsync(() -> StoredPartitions.find(store), blocking());
+        var found = CompletableFuture.supplyAsync(() -> StoredPartitions.find(store, logEnds), blocking());
         NodeMetrics.bind(registry, replicas, clock, store, directory);
         NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
         NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));

@@ -24,19 +24,26 @@ public final class StoredPartitions {
 
     private StoredPartitions() {}
 
-    /** All of which it has or had something; not on the thread of an actor. */
-    public static Map<Integer, ReplicaState> find(RocksPersistence store) {
+    /** The number of the last event of each partition, 0 if it has had none; before any replica runs, and not on the thread of an actor. */
+    public static long[] ends(RocksPersistence store) {
+        long[] ends = new long[Partitions.COUNT];
+        Arrays.setAll(ends, partition -> store.highestSequenceNr(id(partition)));
+        return ends;
+    }
+
+    /** All of which it has or had something, by their {@link #ends}; not on the thread of an actor. */
+    public static Map<Integer, ReplicaState> find(RocksPersistence store, long[] ends) {
         Map<Integer, ReplicaState> states = new HashMap<>();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
-            if (store.highestSequenceNr(id(partition)) > 0) {
-                states.put(partition, state(store, id(partition)));
+            if (ends[partition] > 0) {
+                states.put(partition, state(store, id(partition), ends[partition]));
             }
         }
         return states;
     }
 
-    private static ReplicaState state(RocksPersistence store, String id) {
-        return store.lastEvent(id)
+    private static ReplicaState state(RocksPersistence store, String id, long end) {
+        return store.event(id, end)
                 .map(last -> last.equals(new Event.HandedOver(store.storeId()))
                         ? ReplicaState.HANDED_OVER
                         : ReplicaState.STORED)
@@ -58,14 +65,9 @@ public final class StoredPartitions {
         }
     }
 
-    /**
-     * Notes in a file where the logs end that this incarnation of the store begins with; before any replica runs, and not on the thread
-     * of an actor.
-     */
-    public static Incarnations begin(RocksPersistence store, Path file) {
-        long[] stored = new long[Partitions.COUNT];
-        Arrays.setAll(stored, partition -> store.highestSequenceNr(id(partition)));
-        Incarnations now = read(file).begin(store.incarnation(), partition -> stored[partition]);
+    /** Notes in a file the {@link #ends} that this incarnation of the store begins with; not on the thread of an actor. */
+    public static Incarnations begin(RocksPersistence store, long[] ends, Path file) {
+        Incarnations now = read(file).begin(store.incarnation(), partition -> ends[partition]);
         TextFile.replace(file, now.lines());
         return now;
     }

@@ -122,7 +122,8 @@ final class ReplicaCluster implements AutoCloseable {
 
         /** What a node would find that starts with the disk as it is. */
         ReplicaState stored() {
-            return StoredPartitions.find(RocksPersistence.get(running().kit.system()))
+            RocksPersistence store = RocksPersistence.get(running().kit.system());
+            return StoredPartitions.find(store, StoredPartitions.ends(store))
                     .getOrDefault(PARTITION, ReplicaState.ABSENT);
         }
 

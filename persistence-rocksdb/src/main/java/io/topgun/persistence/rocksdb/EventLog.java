@@ -49,6 +49,12 @@ final class EventLog {
         return store.read(reader -> SequenceNrs.read(persistenceId, reader).highest());
     }
 
+    /** Looks into the tables until one has it, where a scan would seek in each. */
+    Optional<PersistentRepr> get(String persistenceId, long sequenceNr) {
+        return store.read(reader -> reader.get(Column.EVENTS, Keys.numbered(persistenceId, sequenceNr)))
+                .map(value -> codec.decode(persistenceId, sequenceNr, value));
+    }
+
     /** Takes one event and says whether to go on. */
     interface Visitor {
         boolean visit(PersistentRepr event, int bytes);

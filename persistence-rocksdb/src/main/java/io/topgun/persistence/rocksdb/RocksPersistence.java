@@ -15,6 +15,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.ExtensionIdProvider;
+import org.apache.pekko.persistence.PersistentRepr;
 
 /**
  * The store of an actor system: {@link #get} opens it, the end of the system closes it.
@@ -74,12 +75,9 @@ public final class RocksPersistence implements Extension {
         return events.highestSequenceNr(persistenceId);
     }
 
-    /** The last event of an id as it was stored, unless it has been deleted. It reads the disk: not for the thread of an actor. */
-    public Optional<Object> lastEvent(String persistenceId) {
-        long highest = highestSequenceNr(persistenceId);
-        List<Object> found = new ArrayList<>(1);
-        events.scan(persistenceId, highest, highest, (event, bytes) -> found.add(event.payload()));
-        return found.stream().findFirst();
+    /** An event as it was stored, unless it has been deleted. It reads the disk: not for the thread of an actor. */
+    public Optional<Object> event(String persistenceId, long sequenceNr) {
+        return events.get(persistenceId, sequenceNr).map(PersistentRepr::payload);
     }
 
     /** Whether writes are taken, and why not, as of the last commit or of a look about once a second; does not wait for the disk, so a readiness probe may ask. */

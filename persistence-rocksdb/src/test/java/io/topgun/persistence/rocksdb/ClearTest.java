@@ -69,16 +69,16 @@ class ClearTest {
     }
 
     @Test
-    void shouldGiveTheLastEventUnlessItIsDeleted() {
+    void shouldGiveAnEventUnlessItIsDeleted() {
         try (TestSystem system = new TestSystem(dir)) {
             JournalProbe journal = new JournalProbe(system, "p");
-            assertEquals(Optional.empty(), system.persistence().lastEvent("p"));
+            assertEquals(Optional.empty(), system.persistence().event("p", 3));
             journal.writeTexts(1, 3);
             assertEquals(
                     Optional.of(journal.replay().events().getLast().payload()),
-                    system.persistence().lastEvent("p"));
+                    system.persistence().event("p", 3));
             journal.deleteTo(Long.MAX_VALUE);
-            assertEquals(Optional.empty(), system.persistence().lastEvent("p"));
+            assertEquals(Optional.empty(), system.persistence().event("p", 3));
         }
     }
 
