@@ -47,7 +47,8 @@ ask_for_lock() {
 # MaxNodeLimit: the optimizing compiler gives up at once what only a start runs, as the making of a class for each of
 # Scala's lambdas, which no archive keeps.
 flags_with() {
-  printf '"%s"\n' "$@" -XX:CompileCommand=quiet \
-    '-XX:CompileCommand=MaxNodeLimit,jdk.internal.classfile.*::*,1' \
-    '-XX:CompileCommand=MaxNodeLimit,com.typesafe.config.*::*,1'
+  printf '"%s"\n' "$@" -XX:CompileCommand=quiet
+  printf '"-XX:CompileCommand=MaxNodeLimit,%s*::*,1"\n' com.typesafe.config. java.util.jar. \
+    java.lang.classfile. java.lang.constant. jdk.internal.classfile. jdk.internal.constant. jdk.internal.loader. \
+    java.lang.invoke.MethodType java.lang.invoke.MemberName sun.invoke. jdk.internal.util.Referenced
 }
