@@ -232,10 +232,10 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         return spared;
     }
 
-    /** Whether another node still copies, and live ones could judge an update in its place. */
+    /** Whether another node still copies, and live ones could judge an update or a touch in its place. */
     private boolean isBetterElsewhere(InFlight one, NodeId node) {
         return !Sources.isLive(view, node, one.partition)
-                && one.apply.hasUpdate()
+                && one.apply.isForLiveReplica()
                 && Sources.canReplicate(view, one.partition);
     }
 

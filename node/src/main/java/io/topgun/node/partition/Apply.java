@@ -68,10 +68,11 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
 
     /**
      * Whether a live replica should judge it. One that still copies would acknowledge an update of a key that holds a value, which is then lost
-     * ({@link Clash}); who has the value refuses it.
+     * ({@link Clash}); who has the value refuses it. And for a touch it refuses all of these ({@link #refuseOlder}).
      */
-    public boolean hasUpdate() {
-        return ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && !fields.hasBase());
+    public boolean isForLiveReplica() {
+        return ops.stream()
+                .anyMatch(op -> op.delta() instanceof FieldsCell fields && (!fields.hasBase() || fields.isTouch()));
     }
 
     /** Completes it with every operation refused for the same reason. */

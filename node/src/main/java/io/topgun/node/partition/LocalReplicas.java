@@ -91,7 +91,7 @@ public final class LocalReplicas {
 
     /** Whether a live sibling should have these operations rather than the replica here. */
     public boolean isBetterElsewhere(int partition, Apply apply) {
-        return readable.get(partition) == null && apply.hasUpdate();
+        return readable.get(partition) == null && apply.isForLiveReplica();
     }
 
     /** Tells the replicas here that have other siblings in this view than in the one before; called by one at a time. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
@@ -134,5 +135,15 @@ class NodeGridTest {
         assertEquals(List.of(submit(FieldsCell.delete(Stamp.of(2, 0, "w")))), own.taken());
         own.goLive();
         assertEquals(List.of(submit(update)), own.taken());
+    }
+
+    /** It would refuse that, and all that comes with it. */
+    @Test
+    void shouldHandATouchToOthersWhenItsReplicaCopies() {
+        Cell touch = FieldsCell.set(Stamp.of(1, 0, "w"), Life.of(0, 1_000, 2), new String[0], new byte[0]);
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        nodes.add(node("other"));
+        writes.expectMessage(new RemoteWrites.Send(PARTITION, submit(touch)));
+        assertEquals(List.of(), own.taken());
     }
 }
