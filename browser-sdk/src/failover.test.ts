@@ -147,6 +147,18 @@ describe('a client of several nodes', () => {
     await liveAt(client, there);
   });
 
+  it('stays with the last one when that has given up the other, which may be silent', async () => {
+    vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
+    const client = connect({ urls: [there.url] });
+    await liveAt(client, here);
+    here.drop();
+    await liveAt(client, there);
+    await pass(7_000);
+    there.close(1001, 'writes reach PERSISTED now, not REPLICATED');
+    await until('it has come back', () => there.of('HELLO').length === 2);
+    expect(here.of('HELLO')).toHaveLength(1);
+  });
+
   it('gives each more time to answer once none has', async () => {
     vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
     await there.stop();

@@ -45,7 +45,8 @@ const HOP_JITTER_MS = 100;
 const PING_AFTER_MS = 15_000;
 /** Of a node that was sent something and has said nothing since. */
 const HURRIED_PING_AFTER_MS = 3_000;
-const STABLE_AFTER_MS = 10_000;
+/** Less than a cluster takes to give up a node, behind which the last one asks for a new greeting. */
+const STABLE_AFTER_MS = 5_000;
 const PLAIN = ['topgun.1'];
 const COMPRESSED_OR_PLAIN = ['topgun.1.deflate', 'topgun.1'];
 /** Close codes of RFC 6455. */

@@ -23,7 +23,8 @@ final class Link implements Connection.Owner {
     /** Spreads over the other nodes' time the clients of one that is gone. */
     private static final int HOP_JITTER_MS = 100;
 
-    private static final long STABLE_AFTER_MS = 10_000;
+    /** Less than a cluster takes to give up a node, behind which the last one asks for a new greeting. */
+    private static final long STABLE_AFTER_MS = 5_000;
     /** While nodes get other tokens or versions, one after the other, some refuse a client that others take. */
     static final long REFUSED_MS_MAX = 120_000;
 
