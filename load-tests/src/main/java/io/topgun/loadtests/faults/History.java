@@ -23,12 +23,13 @@ final class History {
     private final Map<URI, Disk> disks = new HashMap<>();
     private final Map<Place, Map<Cell, Disk>> diskByDelta = new HashMap<>();
     private final Map<String, Wait> waiting = new HashMap<>();
-    private final Map<Level, Long> longestWaitNanos = new EnumMap<>(Level.class);
+    private final Map<Level, Waited> longestWaits = new EnumMap<>(Level.class);
     private boolean broken;
     private long sent;
     private long acknowledged;
     private long refused;
     private long lastNanos = System.nanoTime();
+    private long listenNanos = lastNanos;
     private long heldNanos;
     private long longestNanos;
 
@@ -42,6 +43,15 @@ final class History {
     record Sent(Cell delta, boolean acknowledged) {}
 
     private record Wait(Level level, long sinceNanos) {}
+
+    /** For how long a client has waited, and how long behind {@link #listen} that began, without the time for which all were held. */
+    record Waited(String client, Duration from, Duration time) {
+        private static final Waited NOBODY = new Waited("nobody", Duration.ZERO, Duration.ZERO);
+
+        Waited orLonger(Waited other) {
+            return time.compareTo(other.time) >= 0 ? this : other;
+        }
+    }
 
     History() {
         none.isLost = true;
@@ -106,8 +116,15 @@ final class History {
     synchronized void ended(String client) {
         Wait wait = waiting.remove(client);
         if (wait != null) {
-            longestWaitNanos.merge(wait.level(), System.nanoTime() - wait.sinceNanos(), Math::max);
+            longestWaits.merge(wait.level(), untilNow(client, wait), Waited::orLonger);
         }
+    }
+
+    private Waited untilNow(String client, Wait wait) {
+        return new Waited(
+                client,
+                Duration.ofNanos(wait.sinceNanos() - listenNanos),
+                Duration.ofNanos(System.nanoTime() - wait.sinceNanos()));
     }
 
     /** A write was refused for now; it stays unacknowledged. */
@@ -139,7 +156,8 @@ final class History {
     synchronized void listen() {
         lastNanos = System.nanoTime();
         longestNanos = 0;
-        longestWaitNanos.clear();
+        listenNanos = lastNanos;
+        longestWaits.clear();
         waiting.replaceAll((client, wait) -> new Wait(wait.level(), lastNanos));
     }
 
@@ -152,6 +170,7 @@ final class History {
     synchronized void goOn() {
         long restNanos = System.nanoTime() - heldNanos;
         lastNanos += restNanos;
+        listenNanos += restNanos;
         waiting.replaceAll((client, wait) -> new Wait(wait.level(), wait.sinceNanos() + restNanos));
     }
 
@@ -161,13 +180,11 @@ final class History {
     }
 
     /** The longest time that a client waited for a level since {@link #listen}; of those who want that very level. */
-    synchronized Duration longestWait(Level level) {
-        long now = System.nanoTime();
-        long nanos = longestWaitNanos.getOrDefault(level, 0L);
-        for (Wait wait : waiting.values()) {
-            nanos = wait.level() == level ? Math.max(nanos, now - wait.sinceNanos()) : nanos;
-        }
-        return Duration.ofNanos(nanos);
+    synchronized Waited longestWait(Level level) {
+        return waiting.entrySet().stream()
+                .filter(wait -> wait.getValue().level() == level)
+                .map(wait -> untilNow(wait.getKey(), wait.getValue()))
+                .reduce(longestWaits.getOrDefault(level, Waited.NOBODY), Waited::orLonger);
     }
 
     /** Waits for so many more acknowledgements than now; false if time runs out, or a client is broken. */

@@ -178,13 +178,12 @@ final class Trial implements AutoCloseable {
                             clients.holds().given(),
                             clients.holds().longestSilence().toMillis()));
         }
-        return new Outcome(
-                found,
-                history().longestSilence(),
-                history().longestWait(Level.PERSISTED),
-                history().longestWait(Level.REPLICATED),
-                equal,
-                figures);
+        History.Waited persisted = history().longestWait(Level.PERSISTED);
+        History.Waited replicated = history().longestWait(Level.REPLICATED);
+        History.Waited longest = persisted.orLonger(replicated);
+        figures.add("the longest wait was %s's, from %,d ms into this step"
+                .formatted(longest.client(), longest.from().toMillis()));
+        return new Outcome(found, history().longestSilence(), persisted.time(), replicated.time(), equal, figures);
     }
 
     /**

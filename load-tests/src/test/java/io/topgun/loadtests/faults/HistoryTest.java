@@ -1,6 +1,7 @@
 package io.topgun.loadtests.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Stamp;
@@ -38,6 +39,21 @@ class HistoryTest {
         write("told late", Level.PERSISTED, lost);
         write("on the next", Level.PERSISTED, history.disk(NODE));
         assertEquals(Set.of("on another", "on the next"), expected());
+    }
+
+    @Test
+    void shouldTellWhoHasWaitedLongestForALevelAndFromWhen() {
+        history.listen();
+        history.began("first", Level.REPLICATED);
+        history.began("second", Level.REPLICATED);
+        history.began("other", Level.PERSISTED);
+        history.ended("second");
+        assertEquals("first", history.longestWait(Level.REPLICATED).client(), "though it still waits");
+        history.ended("first");
+
+        History.Waited longest = history.longestWait(Level.REPLICATED);
+        assertEquals("first", longest.client());
+        assertTrue(longest.from().compareTo(history.longestWait(Level.PERSISTED).from()) < 0);
     }
 
     private void write(String key, Level level, History.Disk disk) {
