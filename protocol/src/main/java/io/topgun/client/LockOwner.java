@@ -63,7 +63,7 @@ final class LockOwner {
         return next;
     }
 
-    /** Whether it is time to give up: several requests in a row have brought no answer, or no node has its port open. */
+    /** Whether it is time to give up: several requests in a row have brought no answer, or as many as there are nodes a closed port. */
     boolean isStranded() {
         return failures - closedPorts >= TRIES || closedPorts >= Math.max(TRIES, nodeCount);
     }
@@ -103,7 +103,6 @@ final class LockOwner {
         } else {
             failures = 0;
             closedPorts = 0;
-            asked.retainAll(Set.of(node));
         }
         return answer;
     }

@@ -39,14 +39,16 @@ public final class Locks {
     /** The store of the node that has decided last, or was said to; 0 if there is none. */
     private final AtomicLong leader = new AtomicLong();
 
-    /** Whether it took part in its last run, and does not yet in this one. */
-    private volatile boolean isMissed;
+    /** Whether it took part in its last run. */
+    private final boolean hadPart;
+
+    private volatile boolean isStarted;
 
     /** To the node of a store. */
     private record Question(long to, CompletableFuture<LockAnswer> answer) {}
 
-    private Locks(Directory directory, LockPost post, Group group, boolean isMissed) {
-        this.isMissed = isMissed;
+    private Locks(Directory directory, LockPost post, Group group, boolean hadPart) {
+        this.hadPart = hadPart;
         this.directory = directory;
         this.post = post;
         this.group = group;
@@ -67,7 +69,7 @@ public final class Locks {
     public void start() {
         group.resume();
         post.open(this::receive);
-        isMissed = false;
+        isStarted = true;
     }
 
     /** Takes what a node has sent. */
@@ -97,7 +99,9 @@ public final class Locks {
      * read, which is logged: that does not pass by waiting, and the node serves maps.
      */
     public Optional<String> whyNotReady() {
-        return isMissed ? Optional.of("this node has not taken up its vote on locks yet") : Optional.empty();
+        return hadPart && !isStarted
+                ? Optional.of("this node has not taken up its vote on locks yet")
+                : Optional.empty();
     }
 
     /** To be called about once a second. */
@@ -123,8 +127,8 @@ public final class Locks {
     /** Answers a request; where another owner has the lock, after so long at the latest. */
     public CompletionStage<LockAnswer> ask(LockRequest request, long waitMs) {
         ClusterView view = directory.view();
-        if (!view.isComplete() && view.nodes().size() == 1) { // another node would answer at once
-            return CompletableFuture.completedFuture(new LockAnswer.Unknown("this node is in no cluster"));
+        if (!isStarted && !view.isComplete() && view.nodes().size() == 1) { // another node would answer at once
+            return CompletableFuture.completedFuture(new LockAnswer.Unknown("this node is in no cluster yet"));
         }
         long nowNanos = System.nanoTime();
         return ask(

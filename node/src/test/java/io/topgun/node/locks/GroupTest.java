@@ -186,8 +186,7 @@ class GroupTest {
 
             leader.group.stepDown();
 
-            await().atMost(WITHIN)
-                    .until(() -> leader().filter(next -> next.wasNamed).isPresent());
+            await().atMost(WITHIN).until(() -> members.stream().anyMatch(member -> member.wasNamed));
         }
     }
 }

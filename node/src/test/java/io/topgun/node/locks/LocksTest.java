@@ -47,6 +47,9 @@ class LocksTest {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
     private final ActorTestKit kit = ActorTestKit.create();
+    /** No time passes for its actors, so no question is given up for that. */
+    private final ActorTestKit timeless = ActorTestKit.create(kit.system().name(), ManualTime.config());
+
     private final NodeInfo self = node(kit.system().address().toString(), 1, false);
     private final Told directory = new Told();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Locks.class);
@@ -99,6 +102,7 @@ class LocksTest {
         logger.detachAppender(log);
         seatLogger.detachAppender(log);
         kit.shutdownTestKit();
+        timeless.shutdownTestKit();
     }
 
     private static CompletableFuture<LockAnswer> acquire(Locks locks, String lock) {
@@ -135,27 +139,21 @@ class LocksTest {
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
     }
 
-    /** No time passes for the actors, so no question is given up for that. */
     @Test
     void shouldNotWaitForASilentNodeOnceAnotherIsElected() throws Exception {
-        ActorTestKit timeless = ActorTestKit.create(kit.system().name(), ManualTime.config());
-        try {
-            Standing.found(Set.of(1L)).keep(dir.resolve("1"));
-            Locks locks = Locks.of(timeless.system(), directory, dir, 1);
-            Stub silent = stub(timeless, 2, Optional.empty());
-            directory.view = new ClusterView(self.id(), List.of(silent.node(), self));
-            CompletableFuture<LockAnswer> answer = locks.ask(
-                            new LockRequest.Acquire("a", "me", 1_000, true), ANSWER_WITHIN.toMillis())
-                    .toCompletableFuture();
-            silent.asked().receiveMessage(ANSWER_WITHIN);
-            directory.othersAre();
+        Standing.found(Set.of(1L)).keep(dir.resolve("1"));
+        Locks locks = Locks.of(timeless.system(), directory, dir, 1);
+        Stub silent = stub(2, Optional.empty());
+        directory.view = new ClusterView(self.id(), List.of(silent.node(), self));
+        CompletableFuture<LockAnswer> answer = locks.ask(
+                        new LockRequest.Acquire("a", "me", 1_000, true), ANSWER_WITHIN.toMillis())
+                .toCompletableFuture();
+        silent.asked().receiveMessage(ANSWER_WITHIN);
+        directory.othersAre();
 
-            locks.start();
+        locks.start();
 
-            assertInstanceOf(LockAnswer.Held.class, answer.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS));
-        } finally {
-            timeless.shutdownTestKit();
-        }
+        assertInstanceOf(LockAnswer.Held.class, answer.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS));
     }
 
     /** What is left of another group knows nothing of the locks that are held. */
@@ -163,10 +161,10 @@ class LocksTest {
     void shouldNotTurnToWhoIsElectedInAnotherGroup() throws IOException {
         Standing own = founded(1, 2);
         own.keep(dir.resolve("1"));
-        Stub foreign = stub(kit, 3, Optional.of(new LockAnswer.Held(3)));
-        Stub leader = stub(kit, 2, Optional.of(new LockAnswer.Held(2)));
+        Stub leader = stub(2, Optional.of(new LockAnswer.Held(2)));
+        Stub foreign = stub(3, Optional.of(new LockAnswer.Held(3)));
         directory.view = new ClusterView(self.id(), List.of(leader.node(), foreign.node(), self));
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(timeless.system(), directory, dir, 1);
         locks.start();
 
         locks.receive(new LockPost.Elected(founded(2, 3).id(), 3));
@@ -179,10 +177,10 @@ class LocksTest {
     /** A node without a vote never hears of a leader, and one that was away has missed the word of its election. */
     @Test
     void shouldAskWhoHasDecidedLastWhenNobodyNamesALeader() {
-        Stub voteless = stub(kit, 2, Optional.of(new LockAnswer.Elsewhere(0)));
-        Stub leader = stub(kit, 3, Optional.of(new LockAnswer.Held(1)));
+        Stub voteless = stub(2, Optional.of(new LockAnswer.Elsewhere(0)));
+        Stub leader = stub(3, Optional.of(new LockAnswer.Held(1)));
         directory.view = new ClusterView(self.id(), List.of(voteless.node(), leader.node(), self));
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(timeless.system(), directory, dir, 1);
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
         voteless.asked().receiveMessage(ANSWER_WITHIN);
 
@@ -199,12 +197,24 @@ class LocksTest {
         assertInstanceOf(LockAnswer.Unknown.class, acquire(locks, "a").getNow(new LockAnswer.Lost()));
     }
 
+    /** That one is a member before it has told of itself, and may die just then. */
+    @Test
+    void shouldGoOnDecidingAloneWhileAnotherNodeJoins() {
+        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        locks.start();
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
+
+        directory.view = new ClusterView(self.id(), List.of(self), false);
+
+        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
+    }
+
     /** Another node, and what it was asked. */
     private record Stub(NodeInfo node, TestProbe<ClusterMessage> asked) {}
 
     /** One that gives the same answer to all, or none. */
-    private Stub stub(ActorTestKit in, long store, Optional<LockAnswer> answer) {
-        TestProbe<ClusterMessage> asked = in.createTestProbe();
+    private Stub stub(long store, Optional<LockAnswer> answer) {
+        TestProbe<ClusterMessage> asked = timeless.createTestProbe();
         Behavior<ClusterMessage> answering = Behaviors.receiveMessage(message -> {
             asked.ref().tell(message);
             if (message instanceof LockPost.Ask ask) {
@@ -212,7 +222,7 @@ class LocksTest {
             }
             return Behaviors.same();
         });
-        in.spawn(GroupTest.nodeWith(answering), "node" + store);
+        timeless.spawn(GroupTest.nodeWith(answering), "node" + store);
         return new Stub(node(self.id().address() + "/user/node" + store, store, false), asked);
     }
 
