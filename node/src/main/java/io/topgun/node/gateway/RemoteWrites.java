@@ -206,13 +206,18 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         });
     }
 
-    /** Not at the price of writing on: where no live replica answers, or a single one would wait until the one here has copied it. */
+    /** Not at the price of writing on: where no live replica answers, or too few are there. */
     private boolean isBetterAtNext(InFlight one) {
         return ports.replicas().isBetterElsewhere(one.partition, one.apply)
-                && Sources.canReplicate(view, one.partition)
+                && areEnoughLive(one)
                 && next(one)
                         .filter(node -> !laggards.isSpared(mark(node), one.sentMs))
                         .isPresent();
+    }
+
+    /** A single one would wait until another has copied it: worth it only for what that one would refuse meanwhile. */
+    private boolean areEnoughLive(InFlight one) {
+        return Sources.liveWriters(view, one.partition) >= (one.apply.hasTouch() ? 1 : 2);
     }
 
     /** The best that has not had them; one that lags only if all do, and none whose link would keep them until they are given up. */
@@ -234,9 +239,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
 
     /** Whether another node still copies, and live ones could judge an update or a touch in its place. */
     private boolean isBetterElsewhere(InFlight one, NodeId node) {
-        return !Sources.isLive(view, node, one.partition)
-                && one.apply.isForLiveReplica()
-                && Sources.canReplicate(view, one.partition);
+        return !Sources.isLive(view, node, one.partition) && one.apply.isForLiveReplica() && areEnoughLive(one);
     }
 
     private void onAnswered(Submit.Result answer) {

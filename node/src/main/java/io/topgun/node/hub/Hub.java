@@ -284,7 +284,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         }
     }
 
-    /** Once for all that ask by then, on any thread: one client may bring thousands of maps, a start hundreds of replicas. */
+    /** Once for all that ask by then, on any thread: one client may bring thousands of maps, a stop takes hundreds of replicas. */
     private void settleSoon() {
         if (isToSettle.compareAndSet(false, true)) {
             getContext().getSelf().tell(new Settle());

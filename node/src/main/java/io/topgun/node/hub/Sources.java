@@ -44,13 +44,11 @@ public final class Sources {
                 && node.replicas().of(partition) == ReplicaState.LIVE;
     }
 
-    /** Whether two other nodes that take writes have a partition live. */
-    public static boolean canReplicate(ClusterView view, int partition) {
+    /** How many other nodes that take writes have a partition live. */
+    public static long liveWriters(ClusterView view, int partition) {
         return view.nodes().stream()
-                        .filter(node ->
-                                isLive(view, node, partition) && node.fault().isEmpty())
-                        .count()
-                >= 2;
+                .filter(node -> isLive(view, node, partition) && node.fault().isEmpty())
+                .count();
     }
 
     /** The other nodes whose replica of a partition takes operations, in the order in which to try them. */
@@ -71,7 +69,7 @@ public final class Sources {
             }
         }
         if (nodes.size() < 2) {
-            return nodes; // as for most partitions while a cluster starts, each time that a replica comes
+            return nodes; // as for most partitions while a cluster starts, with each new view
         }
         nodes.sort(Comparator.comparing(NodeInfo::isLeaving)
                 .thenComparing(node -> !node.fault().isEmpty())

@@ -68,11 +68,15 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
 
     /**
      * Whether a live replica should judge it. One that still copies would acknowledge an update of a key that holds a value, which is then lost
-     * ({@link Clash}); who has the value refuses it. And for a touch it refuses all of these ({@link #refuseOlder}).
+     * ({@link Clash}); who has the value refuses it.
      */
     public boolean isForLiveReplica() {
-        return ops.stream()
-                .anyMatch(op -> op.delta() instanceof FieldsCell fields && (!fields.hasBase() || fields.isTouch()));
+        return hasTouch() || ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && !fields.hasBase());
+    }
+
+    /** Whether it has the touch of an object, for which one that still copies refuses all of it ({@link #refuseOlder}). */
+    public boolean hasTouch() {
+        return ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && fields.isTouch());
     }
 
     /** Completes it with every operation refused for the same reason. */

@@ -329,7 +329,11 @@ class RemoteWritesTest {
     }
 
     private Apply sendUpdate() {
-        Op op = new Op(0, "m", "k", FieldsCell.update(Stamp.of(1, 0, "w"), new String[] {"f"}, new byte[] {1}));
+        return send(FieldsCell.update(Stamp.of(1, 0, "w"), new String[] {"f"}, new byte[] {1}));
+    }
+
+    private Apply send(FieldsCell delta) {
+        Op op = new Op(0, "m", "k", delta);
         Apply apply = new Apply(List.of(op), 99, new Submission(1, Level.REPLICATED, done::add));
         writes.run(new RemoteWrites.Send(PARTITION, apply));
         return apply;
@@ -360,6 +364,16 @@ class RemoteWritesTest {
         away.add("live2");
         writes.run(new RemoteWrites.Seen(view()));
         assertEquals(List.of(sendUpdate()), own.taken());
+    }
+
+    @Test
+    void shouldGiveATouchToASingleLiveReplicaWhenTheOwnOneCopies() {
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        away.add("live2");
+        writes.run(new RemoteWrites.Seen(view()));
+        send(FieldsCell.set(Stamp.of(1, 0, "w"), Life.of(0, 1_000, 2), new String[0], new byte[0]));
+        assertEquals(List.of(), own.taken());
+        assertEquals(List.of("live1"), to());
     }
 
     @Test
