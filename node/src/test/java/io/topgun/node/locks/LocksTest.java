@@ -11,7 +11,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
@@ -27,14 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,9 +42,6 @@ class LocksTest {
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
     private final ActorTestKit kit = ActorTestKit.create();
-    /** No time passes for its actors, so no question is given up for that. */
-    private final ActorTestKit timeless = ActorTestKit.create(kit.system().name(), ManualTime.config());
-
     private final NodeInfo self = node(kit.system().address().toString(), 1, false);
     private final Told directory = new Told();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Locks.class);
@@ -86,7 +78,7 @@ class LocksTest {
         }
     }
 
-    private static NodeInfo node(String address, long store, boolean isLeaving) {
+    static NodeInfo node(String address, long store, boolean isLeaving) {
         return new NodeInfo(new NodeId(address, store), store, 1, "", true, isLeaving, Replicas.NONE);
     }
 
@@ -102,10 +94,9 @@ class LocksTest {
         logger.detachAppender(log);
         seatLogger.detachAppender(log);
         kit.shutdownTestKit();
-        timeless.shutdownTestKit();
     }
 
-    private static CompletableFuture<LockAnswer> acquire(Locks locks, String lock) {
+    static CompletableFuture<LockAnswer> acquire(Locks locks, String lock) {
         return locks.ask(new LockRequest.Acquire(lock, "me", 1_000, false), 0).toCompletableFuture();
     }
 
@@ -140,56 +131,6 @@ class LocksTest {
     }
 
     @Test
-    void shouldNotWaitForASilentNodeOnceAnotherIsElected() throws Exception {
-        Standing.found(Set.of(1L)).keep(dir.resolve("1"));
-        Locks locks = Locks.of(timeless.system(), directory, dir, 1);
-        Stub silent = stub(2, Optional.empty());
-        directory.view = new ClusterView(self.id(), List.of(silent.node(), self));
-        CompletableFuture<LockAnswer> answer = locks.ask(
-                        new LockRequest.Acquire("a", "me", 1_000, true), ANSWER_WITHIN.toMillis())
-                .toCompletableFuture();
-        silent.asked().receiveMessage(ANSWER_WITHIN);
-        directory.othersAre();
-
-        locks.start();
-
-        assertInstanceOf(LockAnswer.Held.class, answer.get(ANSWER_WITHIN.toSeconds(), TimeUnit.SECONDS));
-    }
-
-    /** What is left of another group knows nothing of the locks that are held. */
-    @Test
-    void shouldNotTurnToWhoIsElectedInAnotherGroup() throws IOException {
-        Standing own = founded(1, 2);
-        own.keep(dir.resolve("1"));
-        Stub leader = stub(2, Optional.of(new LockAnswer.Held(2)));
-        Stub foreign = stub(3, Optional.of(new LockAnswer.Held(3)));
-        directory.view = new ClusterView(self.id(), List.of(leader.node(), foreign.node(), self));
-        Locks locks = Locks.of(timeless.system(), directory, dir, 1);
-        locks.start();
-
-        locks.receive(new LockPost.Elected(founded(2, 3).id(), 3));
-        assertEquals(new LockAnswer.Held(2), acquire(locks, "a").join());
-
-        locks.receive(new LockPost.Elected(own.id(), 3));
-        assertEquals(new LockAnswer.Held(3), acquire(locks, "a").join());
-    }
-
-    /** A node without a vote never hears of a leader, and one that was away has missed the word of its election. */
-    @Test
-    void shouldAskWhoHasDecidedLastWhenNobodyNamesALeader() {
-        Stub voteless = stub(2, Optional.of(new LockAnswer.Elsewhere(0)));
-        Stub leader = stub(3, Optional.of(new LockAnswer.Held(1)));
-        directory.view = new ClusterView(self.id(), List.of(voteless.node(), leader.node(), self));
-        Locks locks = Locks.of(timeless.system(), directory, dir, 1);
-        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
-        voteless.asked().receiveMessage(ANSWER_WITHIN);
-
-        assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
-
-        voteless.asked().expectNoMessage(Duration.ZERO);
-    }
-
-    @Test
     void shouldSendWhoAsksOnAtOnceBeforeItHasJoined() {
         directory.view = new ClusterView(self.id(), List.of(self), false);
         Locks locks = Locks.of(kit.system(), directory, dir, 1);
@@ -207,23 +148,6 @@ class LocksTest {
         directory.view = new ClusterView(self.id(), List.of(self), false);
 
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
-    }
-
-    /** Another node, and what it was asked. */
-    private record Stub(NodeInfo node, TestProbe<ClusterMessage> asked) {}
-
-    /** One that gives the same answer to all, or none. */
-    private Stub stub(long store, Optional<LockAnswer> answer) {
-        TestProbe<ClusterMessage> asked = timeless.createTestProbe();
-        Behavior<ClusterMessage> answering = Behaviors.receiveMessage(message -> {
-            asked.ref().tell(message);
-            if (message instanceof LockPost.Ask ask) {
-                answer.ifPresent(ask.replyTo()::tell);
-            }
-            return Behaviors.same();
-        });
-        timeless.spawn(GroupTest.nodeWith(answering), "node" + store);
-        return new Stub(node(self.id().address() + "/user/node" + store, store, false), asked);
     }
 
     /** The founder of that one was cut off before it gave a lock; once all whom it sees do, it gives what the other has given. */
@@ -383,7 +307,7 @@ class LocksTest {
     }
 
     /** The earlier the time, the older the group. */
-    private static Standing founded(long time, long founder) {
+    static Standing founded(long time, long founder) {
         return new Standing(new UUID(time, time), Set.of(founder), false, false);
     }
 
