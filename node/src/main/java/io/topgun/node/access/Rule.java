@@ -2,6 +2,7 @@ package io.topgun.node.access;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.topgun.node.settings.SettingsException;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,7 @@ record Rule(List<String> parts, boolean mayWrite, Map<String, String> wanted, Ma
     private static final Set<String> KEYS = Set.of("maps", "may", "if", "where");
     private static final String REST = "*";
     private static final String TEXT = "[A-Za-z0-9._-]+";
+    private static final Pattern CLAIM = Pattern.compile("\\{[^{}]+}");
 
     Rule {
         parts = List.copyOf(parts);
@@ -54,8 +57,11 @@ record Rule(List<String> parts, boolean mayWrite, Map<String, String> wanted, Ma
         }
         List<String> parts = parts(rule.getString("maps"));
         Map<String, String> wanted = new HashMap<>();
-        values(rule, "if").forEach((claim, value) -> wanted.put(claim, String.valueOf(value)));
-        Map<String, Object> where = values(rule, "where");
+        // As it is written: 0042 is not 42.
+        values(rule, "if")
+                .forEach((claim, value) -> wanted.put(claim, value.atKey("it").getString("it")));
+        Map<String, Object> where = new HashMap<>();
+        values(rule, "where").forEach((field, value) -> where.put(field, compared(value.unwrapped())));
         // Else a variable that is not set would give the right to everybody, or open all entries.
         if (rule.root().containsKey("if") && wanted.isEmpty()) {
             throw invalid("has an if without a claim");
@@ -69,14 +75,25 @@ record Rule(List<String> parts, boolean mayWrite, Map<String, String> wanted, Ma
         return new Rule(parts, may.equals("write"), wanted, where);
     }
 
-    private static Map<String, Object> values(Config rule, String key) {
-        Map<String, Object> values = new HashMap<>();
+    /** A claim amid a text would be taken as it is written, the same for everybody. */
+    private static Object compared(Object value) {
+        if (value instanceof String text && CLAIM.matcher(text).find() && !isClaim(text)) {
+            throw invalid("has " + text + " in its where; a claim as {sub} is all of a value");
+        }
+        return value;
+    }
+
+    private static Map<String, ConfigValue> values(Config rule, String key) {
+        Map<String, ConfigValue> values = new HashMap<>();
         if (rule.hasPath(key)) {
             rule.getObject(key).forEach((name, value) -> {
                 if (value.valueType() == ConfigValueType.OBJECT || value.valueType() == ConfigValueType.LIST) {
                     throw invalid("wants more than one value of " + name);
                 }
-                values.put(name, value.unwrapped());
+                if (value.valueType() == ConfigValueType.NULL) {
+                    throw invalid("wants no value of " + name);
+                }
+                values.put(name, value);
             });
         }
         return values;
@@ -96,7 +113,7 @@ record Rule(List<String> parts, boolean mayWrite, Map<String, String> wanted, Ma
     }
 
     private static boolean isClaim(String part) {
-        return part.length() > 2 && part.startsWith("{") && part.endsWith("}");
+        return CLAIM.matcher(part).matches();
     }
 
     private static SettingsException invalid(String why) {

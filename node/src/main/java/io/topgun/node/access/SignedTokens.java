@@ -38,12 +38,16 @@ final class SignedTokens {
     private final List<Rule> rules;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
 
-    /** As {@code topgun.auth.jwt} tells; empty where no keys are set. */
+    /** As {@code topgun.auth.jwt} tells; empty where neither keys nor rules are set. */
     static Optional<SignedTokens> of(Config jwt) {
         String keys = jwt.getString("keys");
         List<Rule> rules = jwt.getConfigList("rules").stream().map(Rule::of).toList();
-        if (keys.isEmpty()) {
+        if (keys.isEmpty() && rules.isEmpty()) {
             return Optional.empty();
+        }
+        if (keys.isEmpty()) {
+            throw new SettingsException("Invalid setting: topgun.auth.jwt.rules without topgun.auth.jwt.keys:"
+                    + " no token could be checked, and no rule would hold");
         }
         if (rules.isEmpty()) {
             throw new SettingsException("Invalid setting: topgun.auth.jwt.keys without topgun.auth.jwt.rules:"

@@ -83,6 +83,9 @@ class RuleTest {
                 "maps = news, may = read, where { owner = ${?NOBODY} }",
                 "maps = news, may = read, where = null",
                 "maps = news, may = read, where { share = 0.5 }",
+                "maps = news, may = read, where { owner = \"user:{sub}\" }",
+                "maps = news, may = read, where { owner = \"{org}:{sub}\" }",
+                "maps = news, may = read, if { role = null }",
                 "maps = \"news*\", may = read",
                 "maps = \"*:news\", may = read",
                 "maps = \"notes-{sub}\", may = read",
@@ -95,6 +98,13 @@ class RuleTest {
         assertThrows(
                 SettingsException.class,
                 () -> Rule.of(ConfigFactory.parseString(rule).resolve()));
+    }
+
+    @Test
+    void shouldCompareAClaimWithTheNumberAsItIsWritten() {
+        String rule = "maps = news, may = read, if { tenant = 0042 }";
+        assertTrue(opens(rule, Map.of("tenant", "0042"), "news"));
+        assertFalse(opens(rule, Map.of("tenant", "42"), "news"));
     }
 
     private static Rights rows(String where, String may) {
