@@ -3,6 +3,7 @@ package io.topgun.node.partition;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
+import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Selection;
@@ -30,10 +31,10 @@ record Allowed(List<Selection> rows, long nowMs) {
         return !state.isVisible(nowMs) && Kinds.merge(state, op.delta()) == op.delta();
     }
 
-    /** Whether it may be allowed soon: others may have what is missing here, and a removal's time will come. */
+    /** Whether it may be allowed soon: others may have what is missing here, and the time of a stamp will come. */
     boolean mayBeSoon(Op op, Cell next) {
         boolean mayBeBehind = next instanceof FieldsCell fields && !fields.isPresent();
-        return isGone(next) || (mayBeBehind && op.delta().newestMs() > nowMs - BEHIND_MS);
+        return isGone(next) || isOwn(op, next) || (mayBeBehind && op.delta().newestMs() > nowMs - BEHIND_MS);
     }
 
     /**
@@ -41,7 +42,29 @@ record Allowed(List<Selection> rows, long nowMs) {
      * outdone, and taken without a word.
      */
     boolean isToBe(Op op, Cell next) {
-        return isOwn(op, next) || (isGone(next) && op.delta().newestMs() <= nowMs);
+        return isOwn(op, next) ? !claimsAhead(op) : isGone(next) && op.delta().newestMs() <= nowMs;
+    }
+
+    /**
+     * Whether a field that tells whose the entry is has a stamp of its own from the future. It would outlast the object that is set there
+     * next, for somebody else, and make that this client's.
+     */
+    private boolean claimsAhead(Op op) {
+        if (!(op.delta() instanceof FieldsCell fields) || fields.isWhole()) {
+            return false;
+        }
+        for (int i = 0; i < fields.size(); i++) {
+            Stamp stamp = fields.ownStamp(i);
+            if (stamp != null && stamp.ms() > nowMs && isCompared(op.map(), fields.names()[i])) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isCompared(String map, String field) {
+        return rows.stream()
+                .anyMatch(some -> some.map().equals(map) && some.fields().contains(field));
     }
 
     private boolean isOwn(Op op, Cell cell) {

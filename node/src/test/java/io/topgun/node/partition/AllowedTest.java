@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
@@ -16,7 +17,6 @@ import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Selection;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,11 +47,15 @@ class AllowedTest {
 
     /** What becomes of an operation of Ada's; the state takes what has an effect. */
     private List<ErrorCode> ada(String map, String key, Cell delta) {
-        Apply apply = new Apply(
-                List.of(new Op(1, map, key, delta)),
-                Long.MAX_VALUE,
-                ADAS,
-                new Submission(1, Level.PERSISTED, done -> {}));
+        return ada(new Op(1, map, key, delta), Long.MAX_VALUE);
+    }
+
+    private List<ErrorCode> adaAt(long nowMs, Cell delta) {
+        return ada(new Op(1, "tasks", "k", delta), nowMs + Limits.defaults().clockAheadMsMax());
+    }
+
+    private List<ErrorCode> ada(Op op, long stampMsMax) {
+        Apply apply = new Apply(List.of(op), stampMsMax, ADAS, new Submission(1, Level.PERSISTED, done -> {}));
         Admission.Decision decision = state.admission(Limits.defaults(), false).decide(List.of(apply));
         if (!decision.effects().isEmpty()) {
             state.apply(Histories.merged(decision.effects()));
@@ -61,6 +65,7 @@ class AllowedTest {
 
     private static final List<ErrorCode> TAKEN = List.of();
     private static final List<ErrorCode> FORBIDDEN = List.of(ErrorCode.FORBIDDEN);
+    private static final List<ErrorCode> NOT_YET = List.of(ErrorCode.NOT_PERSISTED);
 
     @Test
     void shouldMakeChangeAndRemoveEntriesOfItsOwn() {
@@ -115,42 +120,36 @@ class AllowedTest {
         if (wasRemovedOnce) {
             state.apply(Histories.merged("tasks", "k", removal()));
         }
-        long nowMs = ms + 5_000;
-        Apply apply = new Apply(
-                List.of(new Op(1, "tasks", "k", update("text", "mine"))),
-                nowMs + Limits.defaults().clockAheadMsMax(),
-                ADAS,
-                new Submission(1, Level.PERSISTED, done -> {}));
-        List<Rejection> refused = state.admission(Limits.defaults(), false)
-                .decide(List.of(apply))
-                .refused()
-                .getFirst();
-        assertEquals(ErrorCode.NOT_PERSISTED, refused.getFirst().code());
+        assertEquals(NOT_YET, adaAt(ms + 5_000, update("text", "mine")));
     }
 
     /** What somebody else makes there until then would be outdone by it, and taken all the same. */
     @Test
     void shouldHaveARemovalFromTheFutureSentAgain() {
         long nowMs = ms;
-        Map<Long, List<ErrorCode>> answers = Map.of(
-                0L,
-                TAKEN,
-                1L,
-                List.of(ErrorCode.NOT_PERSISTED),
-                1L + Limits.defaults().clockAheadMsMax(),
-                List.of(ErrorCode.FUTURE_STAMP));
-        answers.forEach((aheadMs, answer) -> {
-            Apply apply = new Apply(
-                    List.of(new Op(1, "tasks", "k", FieldsCell.delete(Stamp.of(nowMs + aheadMs, 0, "w")))),
-                    nowMs + Limits.defaults().clockAheadMsMax(),
-                    ADAS,
-                    new Submission(1, Level.PERSISTED, done -> {}));
-            List<ErrorCode> refused =
-                    state.admission(Limits.defaults(), false).decide(List.of(apply)).refused().getFirst().stream()
-                            .map(Rejection::code)
-                            .toList();
-            assertEquals(answer, refused);
-        });
+        assertEquals(TAKEN, adaAt(nowMs, removal()));
+        assertEquals(NOT_YET, adaAt(nowMs, removal()));
+        ms += Limits.defaults().clockAheadMsMax();
+        assertEquals(List.of(ErrorCode.FUTURE_STAMP), adaAt(nowMs, removal()));
+    }
+
+    @Test
+    void shouldNotClaimAheadWhatIsSetForAnother() {
+        ada("tasks", "k", taskOf("ada"));
+        long nowMs = ms;
+        FieldsCell bobs = taskOf("bob");
+        ms += 30_000;
+        assertEquals(TAKEN, adaAt(nowMs, update("text", "by a clock that is ahead")));
+        assertEquals(NOT_YET, adaAt(nowMs, update("owner", "ada")));
+        state.apply(Histories.merged("tasks", "k", bobs));
+        assertFalse(ADAS.getFirst().has(state.cell("tasks", "k").orElseThrow()));
+    }
+
+    @Test
+    void shouldNameItselfAgainOnceThatTimeHasCome() {
+        ada("tasks", "k", taskOf("ada"));
+        long nowMs = ms;
+        assertEquals(TAKEN, adaAt(nowMs, update("owner", "ada")));
     }
 
     @Test
