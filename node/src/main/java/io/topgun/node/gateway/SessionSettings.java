@@ -2,6 +2,7 @@ package io.topgun.node.gateway;
 
 import com.typesafe.config.Config;
 import io.topgun.node.access.Access;
+import io.topgun.node.settings.NodeSettings;
 import io.topgun.protocol.Limits;
 import java.time.Duration;
 
@@ -44,9 +45,9 @@ public record SessionSettings(
         return new SessionSettings(
                 limits,
                 access,
-                Math.toIntExact(session.getBytes("frame-bytes")),
-                Math.toIntExact(session.getBytes("chunk-bytes")),
-                Math.toIntExact(session.getBytes("outbox-bytes-max")),
+                NodeSettings.bytes(session, "frame-bytes"),
+                NodeSettings.bytes(session, "chunk-bytes"),
+                NodeSettings.bytes(session, "outbox-bytes-max"),
                 session.getInt("inflight-ops-max"),
                 session.getInt("reads-max"),
                 isAuto ? !access.hasRules() : session.getBoolean("compression"),

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Limits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -35,6 +36,9 @@ public record NodeSettings(
 
     /** A scheme, a host and perhaps a port. */
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*A-Z]+");
+
+    /** An origin with the port that browsers leave out. */
+    private static final Pattern DEFAULT_PORT = Pattern.compile("^(http://.*):80$|^(https://.*):443$");
 
     /** The settings that can have remoting listen somewhere. */
     private static final List<String> CLUSTER_HOSTS = List.of(
@@ -109,6 +113,7 @@ public record NodeSettings(
                 ClusterSettings.of(config.getConfig("topgun.cluster")),
                 limits(config.getConfig("topgun.limits")));
         settings.refuseOpenDoor();
+        checkPublicUrl(http.getString("public-url"));
         return settings;
     }
 
@@ -139,7 +144,21 @@ public record NodeSettings(
                             "Invalid setting: topgun.http.allowed-origins has " + origin
                                     + ", no origin as browsers write it: http://localhost:5173, in small letters, without a path");
                 });
-        return List.copyOf(origins);
+        return origins.stream()
+                .map(origin -> DEFAULT_PORT.matcher(origin).replaceFirst("$1$2"))
+                .toList();
+    }
+
+    /** Clients pass over an address that is none, and would not go on at this node. */
+    private static void checkPublicUrl(String url) {
+        try {
+            if (!url.isEmpty()) {
+                var unused = Addresses.sync(url);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new SettingsException(
+                    "Invalid setting: topgun.http.public-url is " + url + ", no address as https://a.example.org");
+        }
     }
 
     private static int connectionsMax(Config http) {
@@ -252,7 +271,12 @@ public record NodeSettings(
         return (int) duration.toMillis();
     }
 
-    private static int bytes(Config config, String key) {
+    /**
+     * A size of 1 byte to 1 GiB.
+     *
+     * @throws SettingsException if it is another
+     */
+    public static int bytes(Config config, String key) {
         long bytes = config.getBytes(key);
         if (bytes < 1 || bytes > 1 << 30) {
             throw new SettingsException("Invalid setting: " + key + " is " + bytes + " bytes, not 1 byte to 1 GiB");

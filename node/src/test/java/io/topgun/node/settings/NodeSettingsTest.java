@@ -78,6 +78,8 @@ class NodeSettingsTest {
                 "topgun.http.allowed-origins = [\"*\"]",
                 "topgun.http.allowed-origins = [\"http://localhost:*\"]",
                 "topgun.http.allowed-origins = [\"localhost:5173\"]",
+                "topgun { http.public-url = \"a.example.org\", auth.tokens = [a-long-secret] }",
+                "topgun { http.public-url = \"a.example.org:443\", auth.tokens = [a-long-secret] }",
                 "topgun.limits.frame-bytes-max = 0",
                 "topgun.limits.frame-bytes-max = 64 KiB",
                 "topgun.limits.frame-bytes-max = 4 MiB",
@@ -211,6 +213,13 @@ class NodeSettingsTest {
     private static ClusterSettings cluster(String host, String... seeds) {
         Duration any = Duration.ofSeconds(1);
         return new ClusterSettings("grid", host, 7270, List.of(seeds), any, 1, 3, any, any, any, any);
+    }
+
+    @Test
+    void shouldAllowAnOriginAsBrowsersWriteIt() throws IOException {
+        String origins = "topgun.http.allowed-origins = [\"https://a:443\", \"http://b:80\", \"http://c:443\"]";
+        assertEquals(
+                List.of("https://a", "http://b", "http://c:443"), load(origins).allowedOrigins());
     }
 
     /** Whoever reaches the proxy reaches the node by loopback. */
