@@ -82,6 +82,16 @@ final class Database implements AutoCloseable {
         return new Database(settings, dir, RocksDB::open);
     }
 
+    /** Throws unless a copy would be opened, and has all up to a sequence number. Of the files that it was made of nobody reads the MANIFEST. */
+    static void checkCopy(StoreSettings settings, Path copy, long committed) {
+        String why = "the copy cannot be restored; if the store's MANIFEST is damaged, it will not start again either";
+        try {
+            if (wholeUpTo(settings, copy) < committed) throw new RocksStoreException(Reason.CORRUPT, why);
+        } catch (RocksDBException e) {
+            throw new RocksStoreException(Reason.CORRUPT, why, e);
+        }
+    }
+
     /**
      * The sequence number up to which nothing is missing. Only reads: who opens it to write is done with its logs, also with one that could
      * still be brought back, and deletes the tables that the MANIFEST does not tell of. So it makes no family, and a version that adds one

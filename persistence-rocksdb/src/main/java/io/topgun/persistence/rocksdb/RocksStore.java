@@ -41,10 +41,9 @@ final class RocksStore implements AutoCloseable {
 
     private static final String CLOSED = "the store is closed";
 
-    private final Path dir;
+    private final StoreSettings settings;
     private final StoreLock lock;
     private final HighWaterMark synced;
-    private final boolean isSyncing;
     private final Database database;
     private final StoreIdentity identity;
     private final CommitQueue queue;
@@ -141,16 +140,15 @@ final class RocksStore implements AutoCloseable {
 
     private RocksStore(
             Opening opening, StoreLock lock, HighWaterMark synced, Database database, StoreIdentity identity) {
-        this.dir = opening.settings().dir();
+        this.settings = opening.settings();
         this.lock = lock;
         this.synced = synced;
-        this.isSyncing = opening.settings().sync();
         this.database = database;
         this.identity = identity;
-        queue = new CommitQueue(opening.settings());
+        queue = new CommitQueue(settings);
         reader = new Reader(database, () -> closing);
         batch = new Batch(database.families(), reader);
-        writeOptions = new WriteOptions().setSync(isSyncing);
+        writeOptions = new WriteOptions().setSync(settings.sync());
         Committer.Log log = opening.log().apply(this::write);
         committer = new Committer(queue, batch, log, opening.completions());
         committerThread = Thread.ofPlatform().name("rocksdb-committer").daemon().start(committer);
@@ -158,7 +156,7 @@ final class RocksStore implements AutoCloseable {
 
     private void write(WriteBatch rows) throws RocksDBException {
         database.db().write(writeOptions, rows);
-        if (isSyncing) synced.raise(database.db().getLatestSequenceNumber());
+        if (settings.sync()) synced.raise(database.db().getLatestSequenceNumber());
         noteBackgroundError();
     }
 
@@ -212,6 +210,7 @@ final class RocksStore implements AutoCloseable {
             database.db().verifyChecksum();
             return copy;
         });
+        Database.checkCopy(settings, copy.resolve("db"), committed);
     }
 
     /** The state of the store as it was last seen; never waits. */
@@ -240,7 +239,7 @@ final class RocksStore implements AutoCloseable {
     private boolean noteBackgroundError() throws RocksDBException {
         boolean isNew = committer.failure().isEmpty() && database.db().getLongProperty("rocksdb.background-errors") > 0;
         if (isNew) {
-            long freeMib = dir.toFile().getUsableSpace() >> 20; // as Java is not told what the error was
+            long freeMib = settings.dir().toFile().getUsableSpace() >> 20; // as Java is not told what the error was
             committer.fail(new RocksStoreException(
                     Reason.IO,
                     "a flush or compaction of the database failed, with " + freeMib + " MiB free on its disk"));

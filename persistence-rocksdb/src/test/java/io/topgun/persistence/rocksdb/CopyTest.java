@@ -11,6 +11,7 @@ import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -119,6 +120,24 @@ class CopyTest {
         Files.write(copy.resolve(RocksStore.RESTORED), new byte[0]);
         try (TestStore store = new TestStore(copy)) {
             assertEquals(List.of("a"), store.texts("p"));
+        }
+    }
+
+    /** It is copied as it is, and else read by a start only. */
+    @Test
+    void shouldGiveNoCopyOfAManifestThatIsDamaged() throws IOException {
+        try (TestStore store = new TestStore(dir.resolve("store"))) {
+            TestStore.await(store.append("p", 1, "a"));
+            store.store().copyTo(dir.resolve("good"));
+            Path manifest = StoreFiles.manifest(dir.resolve("store"));
+            byte[] bytes = Files.readAllBytes(manifest);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(manifest, bytes, StandardOpenOption.WRITE);
+            TestStore.await(store.append("p", 2, "b"));
+            RocksStoreException refused =
+                    assertThrows(RocksStoreException.class, () -> store.store().copyTo(dir.resolve("bad")));
+            assertEquals(Reason.CORRUPT, refused.reason());
+            assertEquals(List.of("a", "b"), store.texts("p"));
         }
     }
 
