@@ -177,7 +177,9 @@ final class Node {
                 grid(peers, hub),
                 clock,
                 registry);
-        Backups backups = new Backups(settings.dataDir(), store::copyTo, Clock.systemUTC(), File::getUsableSpace);
+        Backups backups =
+                new Backups(settings.dataDir(), storeDir, store::copyTo, Clock.systemUTC(), File::getUsableSpace);
+        blocking().execute(backups::tidy);
         NodeMetrics.bindLocks(registry, locks);
         vitals.repeat(() -> troubles.look(peers, why -> sendAway(sync, why)), "watch", WATCH_EVERY, blocking());
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());

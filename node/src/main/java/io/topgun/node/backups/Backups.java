@@ -50,8 +50,9 @@ public final class Backups {
      * @param copyStore copies the store to a directory that it makes
      * @param freeBytes of the disk that a directory is on: that of the backups may be one of their own
      */
-    public Backups(Path dataDir, Consumer<Path> copyStore, InstantSource clock, ToLongFunction<File> freeBytes) {
-        this.store = dataDir.resolve("store");
+    public Backups(
+            Path dataDir, Path store, Consumer<Path> copyStore, InstantSource clock, ToLongFunction<File> freeBytes) {
+        this.store = store;
         this.dir = dataDir.toAbsolutePath().normalize().resolve("backups");
         this.unfinished = dir.resolve("unfinished");
         this.copyStore = copyStore;
@@ -86,6 +87,20 @@ public final class Backups {
             return new Backup.Failed(e.getMessage() + (cause == null ? "" : ": " + cause.getMessage()));
         } finally {
             turn.release();
+            tidy();
+        }
+    }
+
+    /** Removes what is left of one that has failed or was interrupted: it would keep all the tables of that time on the disk. */
+    public void tidy() {
+        if (Files.exists(unfinished) && turn.tryAcquire()) {
+            try {
+                remove(unfinished);
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn("{} is no backup, and could not be removed: {}", unfinished, e.toString());
+            } finally {
+                turn.release();
+            }
         }
     }
 

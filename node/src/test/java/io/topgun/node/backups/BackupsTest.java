@@ -10,6 +10,7 @@ import io.topgun.node.settings.NodeSettings;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +42,11 @@ class BackupsTest {
                 ConfigFactory.parseMap(Map.of("pekko.actor.provider", "local", "pekko.loglevel", "OFF"))
                         .withFallback(settings.config()));
         store = RocksPersistence.get(kit.system());
-        backups = new Backups(dir, store::copyTo, Clock.systemUTC(), this::freeAt);
+        backups = backups(store::copyTo);
+    }
+
+    private Backups backups(Consumer<Path> copyStore) {
+        return new Backups(dir, dir.resolve("store"), copyStore, Clock.systemUTC(), this::freeAt);
     }
 
     @AfterEach
@@ -68,6 +74,16 @@ class BackupsTest {
     }
 
     @Test
+    void shouldLeaveNothingOfOneThatHasFailed() {
+        backups = backups(copy -> {
+            store.copyTo(copy);
+            throw new UncheckedIOException(new IOException("the disk is on fire"));
+        });
+        assertInstanceOf(Backup.Failed.class, backups.make());
+        assertFalse(Files.exists(dir.resolve("backups/unfinished")));
+    }
+
+    @Test
     void shouldRefuseAFourthUntilOneIsTakenAway() throws IOException {
         Files.createDirectories(dir.resolve("backups/lost+found"));
         List<Path> made = List.of(make(), make(), make());
@@ -90,14 +106,11 @@ class BackupsTest {
     @Test
     void shouldMakeOneAtATime() {
         List<Backup> meanwhile = new ArrayList<>();
-        backups = new Backups(
-                dir,
-                copy -> {
-                    meanwhile.add(backups.make());
-                    store.copyTo(copy);
-                },
-                Clock.systemUTC(),
-                this::freeAt);
+        backups = backups(copy -> {
+            meanwhile.add(backups.make());
+            store.copyTo(copy);
+            backups.tidy();
+        });
         make();
         assertEquals(List.of(new Backup.Refused("a backup is being made")), meanwhile);
     }
