@@ -128,6 +128,6 @@ sealed interface RowValue {
 
     /** Digits alone, so that a key looks like the number in the file. */
     private static String plain(double number) {
-        return new BigDecimal(Double.toString(number)).toPlainString();
+        return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
     }
 }

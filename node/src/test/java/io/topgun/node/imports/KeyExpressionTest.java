@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeyExpressionTest {
     private static final String CITY = """
             {"name": "Köln", "lat": 50.93, "big": 12345678.5, "n": -7, "yes": true, "none": null, "empty": "",
-             "meta": {"code": "DE", "deep": {"id": 9007199254740993}}, "tags": ["a", {"b": "c"}]}""";
+             "small": 0.0005, "meta": {"code": "DE", "deep": {"id": 9007199254740993}}, "tags": ["a", {"b": "c"}]}""";
 
     @ParameterizedTest
     @CsvSource({
@@ -27,6 +27,7 @@ class KeyExpressionTest {
         "n, -7",
         "lat, 50.93",
         "big, 12345678.5",
+        "small, 0.0005",
         "yes, true",
         "meta.code, DE",
         "meta.deep.id, 9007199254740993",
