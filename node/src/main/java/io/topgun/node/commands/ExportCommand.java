@@ -27,7 +27,7 @@ import java.util.logging.Logger;
 
 /**
  * The command {@code export}: prints a map as JSON Lines, by key, which {@code import} takes. Exit code 0, 1 if there is no node that gives
- * all of it, 2 if misused.
+ * all of it, 2 if misused; 3 of a JVM whose heap is too small.
  */
 public final class ExportCommand {
     private static final String USAGE = """
