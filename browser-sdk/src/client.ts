@@ -347,12 +347,15 @@ export class TopGunClient implements Client {
   }
 
   readonly #onNetwork = (): void => this.#link.check();
-  readonly #onHidden = ({ type }: Event): void => {
+  readonly #onHidden = (): void => {
     void this.#sender.saved();
     // Behind what that gives to the store.
     void this.#storage.store.then((store) => store.leave?.());
-    // Again at the last event of a page that goes: the application may write until then.
-    if (type === 'pagehide') addEventListener('visibilitychange', this.#onHidden, { once: true });
+  };
+  /** The application may write until the page is gone, and one in the background gets no further event. */
+  readonly #onLeaving = (): void => {
+    this.#onHidden();
+    this.outbox.subscribe(this.#onHidden);
   };
   /** Safari alone keeps a page that holds locks for the Back button. Others have its writes by then, and what they told it is lost. */
   readonly #onShown = (event: Event): void => {
@@ -363,7 +366,7 @@ export class TopGunClient implements Client {
     for (const type of ['online', 'offline', 'visibilitychange']) {
       globalThis.window?.[action](type, this.#onNetwork);
     }
-    globalThis.window?.[action]('pagehide', this.#onHidden);
+    globalThis.window?.[action]('pagehide', this.#onLeaving);
     globalThis.window?.[action]('pageshow', this.#onShown);
   }
 }

@@ -134,9 +134,19 @@ describe('tabs of one browser', () => {
     expect((await connect(page)).sort()).toEqual(['a', 'b', 'stored']);
   });
 
-  it.each(['pagehide', 'visibilitychange'])('lose nothing that is written on %s', async (event) => {
+  it.each([
+    ['pagehide', 'shown'],
+    ['pagehide', 'hidden'],
+    ['visibilitychange', 'shown'],
+  ])('lose nothing that is written on %s while they are %s', async (event, state) => {
     const page = await openPage();
     await writeOffline(page, 'stored');
+    if (state === 'hidden') {
+      // One in the background gets no such event when it goes; those of a test are all in front.
+      await page.evaluate(() =>
+        addEventListener('visibilitychange', (last) => last.stopImmediatePropagation(), true),
+      );
+    }
     await page.evaluate((name) => {
       const numbers = fixture.client?.getMap<number>('numbers');
       const target = name === 'pagehide' ? window : document;
