@@ -57,6 +57,19 @@ describe('a map', () => {
     subscriptions.remove(one);
     expect(frames).toEqual([[{ type: 'UNSUBSCRIBE', subId: 1 }]]);
   });
+
+  it('that was one too many is asked for once more where room was made before that was told', () => {
+    const one = subscribe('one');
+    const two = subscribe('two');
+    subscriptions.goLive();
+    subscriptions.remove(one);
+    frames.length = 0;
+    subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 2 });
+    expect(two.error).toBeUndefined();
+    subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 2 });
+    expect(two.error?.code).toBe('TOO_MANY');
+    expect(frames).toMatchObject([[{ type: 'SUBSCRIBE', subId: 2 }]]);
+  });
 });
 
 it('many maps are asked for in frames that the server takes', () => {

@@ -32,6 +32,8 @@ interface Subscription {
   isSent: boolean;
   /** Refused on this connection, for there were too many. */
   isSurplus?: boolean;
+  /** Another was let go since it was asked for: a refusal that is on its way is out of date. */
+  mayFit?: boolean;
 }
 
 /** With a position for each partition. */
@@ -88,6 +90,7 @@ export class Subscriptions {
     replica.setStatus('local');
     if (!this.#isLive) return;
     this.#send([{ type: 'UNSUBSCRIBE', subId }]);
+    for (const other of this.#subscriptions.values()) other.mayFit = true;
     const refused = [...this.#subscriptions.values()].find((it) => it.isSurplus);
     if (refused === undefined) return;
     refused.replica.setStatus('local');
@@ -295,6 +298,10 @@ export class Subscriptions {
     if (subscription === undefined) return;
     const { replica } = subscription;
     subscription.isSurplus = message.code === 'TOO_MANY';
+    if (subscription.isSurplus && subscription.mayFit) {
+      this.#send([subscribe(subscription)]);
+      return;
+    }
     const isNews = replica.error?.code !== message.code;
     replica.setStatus('local', new TopGunError(message.code, message.text));
     if (isNews) warn(`${replica.name} is not served: ${message.code}: ${message.text}`);
@@ -338,5 +345,6 @@ function settle(subscription: Subscription): void {
 function subscribe(subscription: Subscription): Subscribe {
   const { subId, replica } = subscription;
   subscription.isSurplus = false;
+  subscription.mayFit = false;
   return { type: 'SUBSCRIBE', subId, maps: [replica.name], positions: positionsOf(replica) };
 }

@@ -54,6 +54,8 @@ final class Subscriptions {
         boolean sent;
         /** The server has refused it for want of room. */
         boolean tooMany;
+        /** Another was let go since it was asked for: a refusal that is on its way is out of date. */
+        boolean mayFit;
 
         Subscription(long subId, Replica replica) {
             this.subId = subId;
@@ -85,6 +87,7 @@ final class Subscriptions {
         subscriptions.remove(removed.subId);
         deferred.forEach((partition, position) -> move(removed.replica.slice(partition), position));
         removed.repairs.values().forEach(Repair::cancel);
+        subscriptions.values().forEach(other -> other.mayFit = true);
         Stream<Message> next = subscriptions.values().stream()
                 .filter(other -> other.tooMany)
                 .limit(1)
@@ -117,6 +120,7 @@ final class Subscriptions {
     /** Where a replica stands. Who held cells and asked from none would keep those that were removed and forgotten meanwhile. */
     private static Message subscribe(Subscription subscription) {
         subscription.tooMany = false;
+        subscription.mayFit = false;
         Map<Integer, Position> positions = new HashMap<>();
         List<Slice> slices = subscription.replica.slices();
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
@@ -322,6 +326,10 @@ final class Subscriptions {
 
     private void onError(Message.Error error) {
         find(error.about().orElseThrow()).ifPresent(subscription -> {
+            if (error.code() == ErrorCode.TOO_MANY && subscription.mayFit) {
+                questions.add(subscribe(subscription));
+                return;
+            }
             String map = subscription.replica.name();
             LOG.log(Level.WARNING, "Map {0} is not kept in sync: {1} {2}", map, error.code(), error.text());
             subscription.tooMany = error.code() == ErrorCode.TOO_MANY;

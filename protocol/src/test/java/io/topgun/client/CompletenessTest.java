@@ -59,6 +59,17 @@ class CompletenessTest {
     }
 
     @Test
+    void shouldAskOnceMoreForWhatWasTooManyWhereRoomWasMadeBeforeThatWasTold() {
+        Message subscribe = subscriptions.add(TestReplicas.create(
+                "n", MapKind.VALUES, new ClientClock(() -> 1_000, () -> 0, "me"), TestTurns.create()));
+        subscriptions.remove(replica);
+        for (List<Message> asked : List.of(List.of(subscribe), List.<Message>of())) {
+            subscriptions.on(new Message.Error(ErrorCode.TOO_MANY, "why", OptionalLong.of(1)));
+            assertEquals(asked, subscriptions.takeQuestions());
+        }
+    }
+
+    @Test
     void shouldNotBeCompleteWhenTheServerDoesNotServeTheMap() {
         subscriptions.on(new Message.Error(ErrorCode.OVERLOADED, "why", OptionalLong.of(0)));
         assertFalse(replica.isComplete());
