@@ -87,7 +87,7 @@ export interface Live<T> {
 }
 
 export interface SetOptions {
-  /** The entry reads as absent this many milliseconds from now. */
+  /** The entry reads as absent this many milliseconds from now; `size` and listeners follow within 100. */
   readonly ttlMs?: number;
   /** The entry reads as absent once nobody has touched it, by `get` or `touch`, for this many milliseconds. */
   readonly maxIdleMs?: number;

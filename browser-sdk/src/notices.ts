@@ -2,6 +2,8 @@ import type { Replica } from './replica.ts';
 
 /** A timer stands still while its machine sleeps. */
 const TIMER_MAX_MS = 15_000;
+/** Entries that end within so long are told together: each time all that have an end are looked at. */
+const STEP_MS = 100;
 
 /** Tells listeners what happened: once for everything that one frame or one turn of the application did. */
 export class Notices {
@@ -59,7 +61,10 @@ export class Notices {
     let next = Infinity;
     for (const { nextExpiryMs } of this.#replicas()) next = Math.min(nextExpiryMs, next);
     if (next === Infinity) return;
-    const inMs = Math.min(TIMER_MAX_MS, Math.max(0, next - this.#now()));
+    const inMs = Math.min(
+      TIMER_MAX_MS,
+      Math.max(0, Math.ceil(next / STEP_MS) * STEP_MS - this.#now()),
+    );
     this.#expiryTimer = setTimeout(() => {
       for (const replica of this.#replicas()) replica.expire();
       this.#awaitExpiry();

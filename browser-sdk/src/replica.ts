@@ -379,7 +379,8 @@ export class Replica {
     this.size += (isCounted ? 1 : 0) - (wasCounted ? 1 : 0);
     // A set or a counter may be large: it is compared only where that could spare a listener.
     const isCompared = this.kind === 'map' || (this.isWatched && !this.#changed.has(key));
-    if (wasCounted && isCounted && isCompared && isSameView(before, after)) this.#onTouched(this);
+    const isSame = wasCounted && isCounted && isCompared && isSameView(before, after);
+    if (isSame && isVisible(before, this.nowMs())) this.#onTouched(this);
     else if (wasCounted || isCounted) return this.#touch(key);
     return false;
   }
