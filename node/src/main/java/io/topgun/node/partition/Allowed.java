@@ -2,7 +2,6 @@ package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
-import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Op;
@@ -20,15 +19,25 @@ record Allowed(List<Selection> rows, long nowMs) {
     /** Long enough for the replicas of a partition to bring each other up to date. */
     private static final long BEHIND_MS = 10_000;
 
+    /** By which the clock of an honest client may be ahead: it is corrected no better than to a round trip. */
+    private static final long LEAD_MS = 1_000;
+
     /** Whether it may change an entry that is so: one of its own, or none. */
     boolean isToChange(Op op, @Nullable Cell state) {
         return state == null || isOwn(op, state) || isGone(state) || replaces(op, state);
     }
 
-    /** Whether nobody sees what is there, as its life is over, and nothing of it is left then. */
-    @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing
+    /**
+     * Whether nobody sees what is there, as its life is over, and nothing of it is left then. By the times alone: a merge goes by the bytes
+     * where stamps are equal, and the answer would tell of those.
+     */
     private boolean replaces(Op op, Cell state) {
-        return !state.isVisible(nowMs) && Kinds.merge(state, op.delta()) == op.delta();
+        long setMs = switch (op.delta()) {
+            case ValueCell value -> Stamp.msOf(value.time());
+            case FieldsCell fields -> Stamp.msOf(fields.baseTime());
+            default -> 0;
+        };
+        return !state.isVisible(nowMs) && setMs > state.newestMs();
     }
 
     /** Whether it may be allowed soon: others may have what is missing here, and the time of a stamp will come. */
@@ -38,46 +47,22 @@ record Allowed(List<Selection> rows, long nowMs) {
     }
 
     /**
-     * Whether it may make this of an entry: one of its own, or none. None only up to now, or what somebody else makes there next would be
-     * outdone, and taken without a word.
+     * Whether it may make this of an entry: one of its own, or none. Only up to now, or what somebody else makes there next would be
+     * outdone without a word, or keep a field of this client's, as the one that says whose it is.
      */
     boolean isToBe(Op op, Cell next) {
-        return isOwn(op, next) ? !claimsAhead(op) : isGone(next) && op.delta().newestMs() <= nowMs;
+        if (isOwn(op, next)) {
+            return !isLimited(op) || op.delta().newestMs() - LEAD_MS <= nowMs;
+        }
+        return isGone(next) && op.delta().newestMs() <= nowMs;
     }
 
-    /**
-     * Whether a field that tells whose the entry is has a stamp of its own from the future. It would outlast the object that is set there
-     * next, for somebody else, and make that this client's.
-     */
-    private boolean claimsAhead(Op op) {
-        if (!(op.delta() instanceof FieldsCell fields) || fields.isWhole()) {
-            return false;
-        }
-        for (int i = 0; i < fields.size(); i++) {
-            Stamp stamp = fields.ownStamp(i);
-            if (stamp != null && stamp.ms() > nowMs && isCompared(op.map(), fields.names()[i])) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean isCompared(String map, String field) {
-        return rows.stream()
-                .anyMatch(some -> some.map().equals(map) && some.fields().contains(field));
+    private boolean isLimited(Op op) {
+        return !rows.isEmpty() && rows.stream().anyMatch(some -> some.map().equals(op.map()));
     }
 
     private boolean isOwn(Op op, Cell cell) {
-        boolean isLimited = false;
-        for (Selection some : rows) {
-            if (some.map().equals(op.map())) {
-                if (some.has(cell)) {
-                    return true;
-                }
-                isLimited = true;
-            }
-        }
-        return !isLimited;
+        return !isLimited(op) || rows.stream().anyMatch(some -> some.map().equals(op.map()) && some.has(cell));
     }
 
     /** Whether it was removed, and nothing is left: fields behind the removal would be part of what somebody else makes there. */

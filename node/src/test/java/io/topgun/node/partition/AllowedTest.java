@@ -1,7 +1,6 @@
 package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
@@ -13,6 +12,7 @@ import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Selection;
@@ -133,28 +133,52 @@ class AllowedTest {
         assertEquals(List.of(ErrorCode.FUTURE_STAMP), adaAt(nowMs, removal()));
     }
 
-    @Test
-    void shouldNotClaimAheadWhatIsSetForAnother() {
+    /** By its owner the entry would stay hers, by another field be shown to her, or hold what she wants. */
+    @ParameterizedTest
+    @ValueSource(strings = {"owner", "viewer"})
+    void shouldLeaveNothingAheadInWhatIsSetForAnother(String field) {
         ada("tasks", "k", taskOf("ada"));
         long nowMs = ms;
         FieldsCell bobs = taskOf("bob");
         ms += 30_000;
-        assertEquals(TAKEN, adaAt(nowMs, update("text", "by a clock that is ahead")));
-        assertEquals(NOT_YET, adaAt(nowMs, update("owner", "ada")));
+        assertEquals(NOT_YET, adaAt(nowMs, update(field, "ada")));
+        assertEquals(NOT_YET, adaAt(nowMs, taskOf("ada")));
         state.apply(Histories.merged("tasks", "k", bobs));
-        assertFalse(ADAS.getFirst().has(state.cell("tasks", "k").orElseThrow()));
+        assertEquals(bobs, state.cell("tasks", "k").orElseThrow());
     }
 
     @Test
-    void shouldNameItselfAgainOnceThatTimeHasCome() {
-        ada("tasks", "k", taskOf("ada"));
+    void shouldNotWaitForAClockThatIsALittleAhead() {
         long nowMs = ms;
-        assertEquals(TAKEN, adaAt(nowMs, update("owner", "ada")));
+        ms += 900;
+        assertEquals(TAKEN, adaAt(nowMs, taskOf("ada")));
+        assertEquals(TAKEN, adaAt(nowMs, update("text", "Buy milk")));
+    }
+
+    /** Of two cells with one stamp the greater bytes win: who could tell which has would find them all by halves. */
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "z"})
+    void shouldNotLearnWhatAnEntryHeldWhoseLifeIsOver(String guess) {
+        Stamp stamp = Stamp.of(100, 0, "w");
+        state.apply(Histories.merged("tasks", "k", ValueCell.set(stamp, text("m"), Life.until(200))));
+        Life forAges = Life.of(Stamp.MS_MAX, 1, Stamp.MS_MAX);
+        assertEquals(FORBIDDEN, adaAt(1_000, ValueCell.set(stamp, text(guess), forAges)));
+    }
+
+    /** Clients send an object again as a value when they are told so. */
+    @Test
+    void shouldReplaceAValueOfOthersWhoseLifeIsOver() {
+        state.apply(Histories.merged("tasks", "k", ValueCell.set(Stamp.of(1, 0, "w"), text("old"), Life.until(2))));
+        FieldsCell own = taskOf("ada");
+        assertEquals(List.of(ErrorCode.KIND_MISMATCH), ada("tasks", "k", own));
+        assertEquals(TAKEN, ada("tasks", "k", ObjectValues.toValue(own)));
     }
 
     @Test
     void shouldWriteEverythingInMapsThatAreNotLimited() {
         assertEquals(TAKEN, ada("chat", "k", taskOf("bob")));
         assertEquals(TAKEN, ada("chat", "k", update("owner", "eve")));
+        Op ahead = new Op(1, "chat", "k", FieldsCell.delete(Stamp.of(30_000, 0, "w")));
+        assertEquals(TAKEN, ada(ahead, Limits.defaults().clockAheadMsMax()));
     }
 }
