@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Limits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -36,6 +35,8 @@ public record NodeSettings(
 
     /** A scheme, a host and perhaps a port. */
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*A-Z]+");
+
+    private static final Pattern URL = Pattern.compile("(?i)(http|ws)s?://[^/\\s]+\\S*");
 
     /** An origin with the port that browsers leave out. */
     private static final Pattern DEFAULT_PORT = Pattern.compile("^(http://.*):80$|^(https://.*):443$");
@@ -151,11 +152,7 @@ public record NodeSettings(
 
     /** Clients pass over an address that is none, and would not go on at this node. */
     private static void checkPublicUrl(String url) {
-        try {
-            if (!url.isEmpty()) {
-                var unused = Addresses.sync(url);
-            }
-        } catch (IllegalArgumentException e) {
+        if (!url.isEmpty() && !URL.matcher(url).matches()) {
             throw new SettingsException(
                     "Invalid setting: topgun.http.public-url is " + url + ", no address as https://a.example.org");
         }

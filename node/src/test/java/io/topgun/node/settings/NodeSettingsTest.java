@@ -215,6 +215,13 @@ class NodeSettingsTest {
         return new ClusterSettings("grid", host, 7270, List.of(seeds), any, 1, 3, any, any, any, any);
     }
 
+    /** As compose names its containers; browsers take it. */
+    @Test
+    void shouldTellAnAddressWithAnUnderscore() throws IOException {
+        String named = "topgun { http.public-url = \"http://topgun_1:8080\", auth.tokens = [a-long-secret] }";
+        assertEquals("http://topgun_1:8080", load(named).url(80));
+    }
+
     @Test
     void shouldAllowAnOriginAsBrowsersWriteIt() throws IOException {
         String origins = "topgun.http.allowed-origins = [\"https://a:443\", \"http://b:80\", \"http://c:443\"]";
