@@ -34,6 +34,13 @@ final class Cells {
         };
     }
 
+    /** Whether an entry that can be seen has only been touched. */
+    static boolean isTouched(Cell before, Cell after) {
+        return lifeOf(before).idleMs() != 0
+                && after.equals(
+                        before.merge(EntryCodec.touch(before, lifeOf(after).touchedMs())));
+    }
+
     private static List<OrTag> present(OrCell set) {
         return set.tags().stream().filter(tag -> !tag.isRemoved()).toList();
     }

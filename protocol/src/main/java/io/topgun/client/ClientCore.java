@@ -194,7 +194,7 @@ final class ClientCore implements Connection.Owner {
     /** Lets go of what was released and has no unsent writes, but for what somebody is subscribed to. */
     private void letGoIfSent(String name) {
         Replica replica = Objects.requireNonNull(replicas.get(name));
-        if (!sender.isWaiting(replica.map())) {
+        if (!sender.isWaiting(replica)) {
             leaving.remove(name);
             if (replica.listeners().isEmpty()) {
                 letGo(replica);
@@ -227,12 +227,20 @@ final class ClientCore implements Connection.Owner {
         });
     }
 
+    /** The same by a handle, whose map is in use again if it was released and is not let go of yet. */
+    <R> R write(Replica by, Function<Sender, R> write) {
+        return write(sender -> {
+            leaving.remove(by.name());
+            return write.apply(sender);
+        });
+    }
+
     /** The same, unless the key has come to hold something else than what the delta was made from. */
     Optional<CompletableFuture<Level>> writeOver(
             Cell before, Replica replica, String key, Function<Stamp, Cell> delta) {
         return turns.call(() -> replica.known(key)
                 .filter(before::equals)
-                .map(same -> write(sender -> sender.submit(replica, key, delta))));
+                .map(same -> write(replica, sender -> sender.submit(replica, key, delta))));
     }
 
     /** Has a map show an entry as the cluster has it, and gives what is seen then; in one turn, as its replica may become another. */
@@ -271,7 +279,8 @@ final class ClientCore implements Connection.Owner {
         link.drain(sender::nextFrame);
     }
 
-    private void tick() {
+    /** Some time has passed; in a turn. */
+    void tick() {
         threads.callOneMore();
         link.tick();
         sender.wake(elapsedMs.getAsLong());

@@ -17,6 +17,11 @@ final class Expiries {
 
     private record End(long ms, String key) {}
 
+    /** From a time on: what has ended before is nothing to tell. */
+    Expiries(long nowMs) {
+        this.seenMs = nowMs;
+    }
+
     /** The end of a key's entry; {@link Long#MAX_VALUE}: it has none. */
     void set(String key, long endMs) {
         End before = endMs == Long.MAX_VALUE ? ends.remove(key) : ends.put(key, new End(endMs, key));

@@ -107,7 +107,7 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /** Writes to a key. What is wrong with that fails the future, whoever finds out. */
     final CompletableFuture<Level> write(String key, Supplier<Function<Sender, CompletableFuture<Level>>> write) {
-        return attempt(key, () -> client.write(write.get()));
+        return attempt(key, () -> client.write(replica, write.get()));
     }
 
     private void checkKey(String key) {

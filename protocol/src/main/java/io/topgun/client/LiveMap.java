@@ -80,7 +80,10 @@ public final class LiveMap<T> extends Live<T> {
         return attempt(key, () -> set(key, value, until(ttl)));
     }
 
-    /** Replaces a whole entry, which reads as absent once nobody has set it, or read it by {@link #get}, for so long: a session, say. */
+    /**
+     * Replaces a whole entry, which reads as absent once nobody has set it, or read it by {@link #get}, for so long: a session, say. Reads in
+     * the first quarter of that time do not count, so it may go three quarters of it behind the last one.
+     */
     public CompletableFuture<Level> setUntilIdle(String key, T value, Duration idle) {
         return attempt(key, () -> {
             long idleMs = ms(idle);
@@ -133,7 +136,7 @@ public final class LiveMap<T> extends Live<T> {
                 return write.get();
             }
         }
-        return client.write(sender -> sender.afterRemovals(replica, key));
+        return client.write(replica, sender -> sender.afterRemovals(replica, key));
     }
 
     public CompletableFuture<Level> delete(String key) {

@@ -57,6 +57,11 @@ final class OpenMap {
         return replica;
     }
 
+    /** Whether it has more than one replica, each of which has all that is written. */
+    boolean hasSeveral() {
+        return replicas.size() > 1;
+    }
+
     /** Gives whether that was the last one. */
     boolean close(Replica replica) {
         replicas.remove(replica);

@@ -46,7 +46,7 @@ final class Replica {
     /** The merged cells of the keys with an overlay, selected or not. */
     private final Map<String, Cell> merged = new ConcurrentHashMap<>();
 
-    private final Expiries expiries = new Expiries();
+    private final Expiries expiries;
     private final Listeners listeners;
     private volatile CompletableFuture<Void> synced = new CompletableFuture<>();
     private final ClientClock clock;
@@ -74,6 +74,7 @@ final class Replica {
         this.selection = Selection.of(name);
         this.clock = clock;
         this.turns = turns;
+        this.expiries = new Expiries(clock.nowMs());
         slices = IntStream.range(0, Partitions.COUNT)
                 .mapToObj(partition -> new Slice(codec, this::confirmed, selection))
                 .toList();
@@ -147,6 +148,7 @@ final class Replica {
     void resume(Replica before) {
         IntStream.range(0, Partitions.COUNT)
                 .forEach(partition -> slice(partition).resume(before.slice(partition)));
+        changed.clear(); // they have been shown all along
     }
 
     boolean isReleased() {
@@ -358,7 +360,8 @@ final class Replica {
             // What has ended is told once, by its end; and a tombstone, where nothing was, is nothing to tell.
             boolean shown = expiries.has(key) || isShown(before);
             expiries.set(key, after.map(Cells::lifeOf).orElse(Life.FOREVER).endMs());
-            if (shown || isShown(after)) {
+            boolean isTouch = isShown(before) && after.isPresent() && Cells.isTouched(before.get(), after.get());
+            if ((shown || isShown(after)) && !isTouch) {
                 change(key);
             }
         }

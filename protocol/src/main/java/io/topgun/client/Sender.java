@@ -369,8 +369,10 @@ final class Sender {
         refuse(all(op -> true), why);
     }
 
-    /** Whether a write to a map is not done. */
-    boolean isWaiting(OpenMap map) {
-        return outbox.concerns(map);
+    /** Whether a write is not done that needs a replica: any to its map, but of a selection beside other replicas only its own. */
+    boolean isWaiting(Replica replica) {
+        boolean isOneOfSeveral = replica.isSelection() && replica.map().hasSeveral();
+        return outbox.concerns(replica.map())
+                && (!isOneOfSeveral || outbox.all().stream().anyMatch(op -> op.replica == replica));
     }
 }

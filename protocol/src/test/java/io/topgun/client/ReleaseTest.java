@@ -14,8 +14,10 @@ import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
+import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Position;
+import io.topgun.protocol.ProtocolException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -54,12 +56,40 @@ class ReleaseTest {
     @Test
     void shouldKeepAMapWhileSomethingOfItIsUnsent() {
         LiveMap<Object> part = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
-        CompletableFuture<Level> write = map.set("a", Map.of("x", 1));
+        CompletableFuture<Level> write = part.set("a", Map.of("x", 1));
         assertTrue(client.release("m"));
         assertTrue(client.release(part.name()));
         assertFalse(write.isDone());
         assertEquals(Optional.of(Map.of("x", 1)), open().get("a"));
         assertTrue(client.release(part.name()));
+    }
+
+    /** In a client that many threads share something is always unsent. */
+    @Test
+    void shouldLetGoOfASelectionWhileOthersWriteToItsMap() {
+        assertFalse(map.set("a", Map.of("x", 1)).isDone());
+        String part = client.selection("m", Map.of("x", 1)).name();
+        assertTrue(client.release(part));
+        assertFalse(client.release(part));
+        LiveMap<Object> again = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
+        assertTrue(again.has("a"));
+    }
+
+    @Test
+    void shouldKeepAMapThatIsWrittenToBeforeItWasLetGo() {
+        assertFalse(map.set("a", 1).isDone());
+        client.release("m");
+        assertFalse(map.set("b", 2).isDone());
+        LiveMap<Object> other = new LiveMap<>(client.replica("other", MapKind.VALUES), Object.class, client);
+        assertFalse(other.set("a", 1).isDone());
+        client.release("other");
+        client.write(sender -> {
+            sender.fail(new ProtocolException(ErrorCode.FORBIDDEN, "so that nothing waits"));
+            client.tick();
+            return sender;
+        });
+        assertTrue(other.replica.isReleased());
+        assertFalse(map.replica.isReleased());
     }
 
     @Test
@@ -158,6 +188,9 @@ class ReleaseTest {
 
     @Test
     void shouldBeLiveAgainWhenSomebodySubscribesToOneFromBefore() throws Exception {
+        map.replica
+                .slice(Partitions.of("old"))
+                .merge("old", ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER));
         client.release("m");
         CompletableFuture<List<Change<Object>>> told = new CompletableFuture<>();
         map.subscribe(told::complete);

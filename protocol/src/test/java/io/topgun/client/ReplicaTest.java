@@ -119,6 +119,28 @@ class ReplicaTest {
     }
 
     @Test
+    void shouldNotTellOfAnEntryThatWasOverBeforeItCame() {
+        replica.slice(Partitions.of(KEY)).merge(KEY, ValueCell.set(Stamp.of(1, 0, "w"), VALUE, Life.until(500)));
+        replica.expire();
+        assertEquals(Set.of(), replica.takeChanged());
+    }
+
+    @Test
+    void shouldTellOfATouchOnlyWhereItBringsAnEntryBack() {
+        Slice slice = replica.slice(Partitions.of(KEY));
+        Cell idle = FieldsCell.set(Stamp.of(1_000, 0, "w"), Life.of(0, 500, 1_000), new String[] {"f"}, VALUE);
+        slice.merge(KEY, idle);
+        assertEquals(Set.of(KEY), replica.takeChanged());
+        slice.merge(KEY, EntryCodec.touch(idle, 1_400));
+        nowMs = 1_800;
+        replica.expire();
+        assertEquals(Set.of(), replica.takeChanged());
+        nowMs = 2_000;
+        slice.merge(KEY, EntryCodec.touch(idle, 2_000));
+        assertEquals(Set.of(KEY), replica.takeChanged());
+    }
+
+    @Test
     void shouldTellOfARemovalOnceAndNotWhenItsTombstoneGoes() {
         Slice slice = replica.slice(Partitions.of(KEY));
         slice.merge(KEY, ValueCell.set(Stamp.of(1, 0, "w"), VALUE, Life.FOREVER));
