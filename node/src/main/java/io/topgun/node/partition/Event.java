@@ -15,6 +15,16 @@ public sealed interface Event {
         return new byte[0];
     }
 
+    /** Whether it is one that siblings get only from this replica. */
+    default boolean isOwn() {
+        return this instanceof Merged || this instanceof FrontierAdvanced;
+    }
+
+    /** Whether it changes nothing that readers see. */
+    default boolean isUnseen() {
+        return this instanceof Note || (this instanceof Shipped && entries().isEmpty());
+    }
+
     /**
      * Cells to merge, one per key.
      *
@@ -31,7 +41,8 @@ public sealed interface Event {
     }
 
     /**
-     * What a sibling's log had that was new here; cells of another kind than those here may be among them.
+     * What a sibling's log had that was new here; cells of another kind than those here may be among them. None, where only the position
+     * is to be kept.
      *
      * @param next the position in the sibling's log behind this
      */

@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,12 @@ final class Logs {
         }
     };
 
+    /** What {@link #bytes} was when the position in a log was last in an event. */
+    private final Map<Long, Long> savedAtBytes = new HashMap<>();
+
+    /** Of the cells in the replica's events since the snapshot that it began with. */
+    private long bytes;
+
     Optional<LogPosition> of(long storeId) {
         return Optional.ofNullable(byStore.get(storeId));
     }
@@ -31,8 +38,23 @@ final class Logs {
         }
     }
 
+    /** An event is applied. */
+    void applied(Event event) {
+        bytes += event.entries().isEmpty() ? 0 : event.block().length;
+        if (event instanceof Event.Shipped shipped) {
+            reached(shipped.next());
+            savedAtBytes.put(shipped.next().storeId(), bytes);
+        }
+    }
+
+    /** What a store's log may have behind the position that a restart would find, though it is here: siblings have the same cells. */
+    long unsavedBytes(long storeId) {
+        return bytes - savedAtBytes.getOrDefault(storeId, 0L);
+    }
+
     void forget(long storeId) {
         byStore.remove(storeId);
+        savedAtBytes.remove(storeId);
     }
 
     /** All of them, the one that was heard last at the end. */

@@ -31,6 +31,7 @@ final class PartitionState {
     /** Number of the last change that readers see, or of a later one. */
     private long seenSeq;
 
+    private long ownSeq;
     private long handedOverIn;
     /** Whether the last event is one that a snapshot holds, which by an earlier version may be that of a hand-over. */
     private boolean isLastUnknown;
@@ -102,6 +103,11 @@ final class PartitionState {
     /** Who has all up to this change has all there is. */
     long seenSeq() {
         return seenSeq;
+    }
+
+    /** No change behind this number is one that siblings get only from here. */
+    long ownSeq() {
+        return ownSeq;
     }
 
     /** Whether there may be only a part of the partition here, as its replica began with nothing and has not caught up with another since. */
@@ -178,13 +184,12 @@ final class PartitionState {
         seq++;
         handedOverIn = event instanceof Event.HandedOver noted ? noted.storeId() : 0;
         isLastUnknown = false;
-        seenSeq = event instanceof Event.Note ? seenSeq : seq;
+        seenSeq = event.isUnseen() ? seenSeq : seq;
+        ownSeq = event.isOwn() ? seq : ownSeq;
+        logs.applied(event);
         switch (event) {
             case Event.Merged merged -> merged.entries().forEach(this::merge);
-            case Event.Shipped shipped -> {
-                shipped.entries().forEach(this::merge);
-                logs.reached(shipped.next());
-            }
+            case Event.Shipped shipped -> shipped.entries().forEach(this::merge);
             case Event.Repaired repaired -> {
                 repaired.dropped().forEach(this::drop);
                 repaired.entries().forEach(this::merge);
@@ -315,7 +320,7 @@ final class PartitionState {
             }
         }
         return new Unsaved(
-                new Mark(seq, frontierMs, droppedSeq, logs.all(), isCopying, liveMs, originMs),
+                new Mark(seq, frontierMs, droppedSeq, logs.all(), isCopying, liveMs, originMs, ownSeq),
                 rows,
                 List.copyOf(dropped));
     }
@@ -334,6 +339,7 @@ final class PartitionState {
         PartitionState state = new PartitionState(codec, sip);
         state.seq = mark.seq();
         state.seenSeq = mark.seq();
+        state.ownSeq = mark.ownSeq();
         state.savedSeq = mark.seq();
         state.frontierMs = mark.frontierMs();
         state.droppedSeq = mark.droppedSeq();
@@ -358,10 +364,11 @@ final class PartitionState {
             List<LogPosition> logs,
             boolean isCopying,
             long liveMs,
-            long originMs) {
+            long originMs,
+            long ownSeq) {
         /** Of a state whose content was cleared: not even who has had all of it can go on from there, as others went on without it. */
         static Mark cleared(long seq) {
-            return new Mark(seq, 0, seq + 1, List.of(), false, 0, 0);
+            return new Mark(seq, 0, seq + 1, List.of(), false, 0, 0, seq);
         }
     }
 

@@ -1,23 +1,28 @@
 package io.topgun.node.partition;
 
 import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.ReplicaState;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Whose turn it is to be compared with: every live sibling when one has gone, hangs or has become live, and from time to time those
- * whose links are free; first who asks for it.
+ * whose links are free; first who asks for it. One that has come back and is not live by such a round has its turn too, once: it may never
+ * be, as with a full disk, and alone have what a lost one has shipped.
  */
 final class Patrol {
     private final long everyMs;
     private final Predicate<Sibling> isFree;
     private final Queue<Sibling> due = new ArrayDeque<>();
     private final Set<NodeId> asking = new HashSet<>();
+    private final Set<Sibling> returned = new LinkedHashSet<>();
     private List<Sibling> running = List.of();
     private List<Sibling> live = List.of();
     private long beganMs = Long.MIN_VALUE / 2;
@@ -34,11 +39,17 @@ final class Patrol {
                 now.stream().filter(one -> one.isLive() && !one.hangs()).toList();
         boolean isAsBefore = now.containsAll(running) && live.containsAll(answering);
         live = answering;
+        returned.retainAll(now);
+        now.stream()
+                .filter(one -> one.isRunning() && one.state() == ReplicaState.RETURNING && !one.hangs())
+                .filter(one -> !running.contains(one))
+                .forEach(returned::add);
         running = now.stream().filter(Sibling::isRunning).toList();
         asking.retainAll(running.stream().map(Sibling::id).toList());
         if (!isAsBefore) {
             due.clear();
             due.addAll(live);
+            due.addAll(returned);
         }
     }
 
@@ -69,11 +80,13 @@ final class Patrol {
      */
     Optional<Sibling> next(long nowMs, boolean isQuiet) {
         if (due.isEmpty() && nowMs - beganMs >= (isQuiet ? everyMs : 2 * everyMs)) {
-            live.stream().filter(isFree).forEach(due::add);
+            Stream.concat(live.stream(), returned.stream()).filter(isFree).forEach(due::add);
             beganMs = nowMs;
-        } else if (due.size() == live.size()) {
+        } else if (!due.isEmpty() && due.size() >= live.size()) {
             beganMs = nowMs;
         }
-        return Optional.ofNullable(due.poll());
+        Optional<Sibling> next = Optional.ofNullable(due.poll());
+        next.ifPresent(returned::remove);
+        return next;
     }
 }

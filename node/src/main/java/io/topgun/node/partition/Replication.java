@@ -85,6 +85,14 @@ public sealed interface Replication extends PartitionReplica.Command {
             return new Shipment(who, from, isGood, from, true, List.of(), frontierMs, state);
         }
 
+        /**
+         * Whether its position is to be in the journal though none of its cells is. Else who took all writes of a partition would be shipped
+         * them again at its next start.
+         */
+        boolean isWorthSaving(Logs logs, long unsavedBytesMax) {
+            return !more && logs.unsavedBytes(next.storeId()) > unsavedBytesMax;
+        }
+
         /** The events of the changes that its {@code entries} come to; the position goes with the last one. */
         List<Event> events(List<Entry> entries, List<List<Entry>> changes) {
             List<Event> events = new ArrayList<>(changes.size());

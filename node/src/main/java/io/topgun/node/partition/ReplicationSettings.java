@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import com.typesafe.config.Config;
+import io.topgun.node.settings.NodeSettings;
 import java.time.Duration;
 
 /**
@@ -49,6 +50,11 @@ public record ReplicationSettings(
         return Duration.ofMillis(everyMs - Math.floorMod(nowMs - phaseMs, everyMs));
     }
 
+    /** How much a replica would rather be shipped again at its next start than write an event to spare that. */
+    long unsavedBytesMax() {
+        return shipmentBytes / 64;
+    }
+
     /** From a half to one and a half of the setting: the first comparison hashes all entries, and writes would wait for every partition's. */
     long compareEveryMs(int partition) {
         return ReplicaSettings.spread(compareEvery.toMillis(), partition);
@@ -61,8 +67,8 @@ public record ReplicationSettings(
                 replication.getDuration("hand-over-timeout"),
                 replication.getDuration("ask-again"),
                 replication.getDuration("compare-every"),
-                Math.toIntExact(replication.getBytes("shipment-bytes")),
-                Math.toIntExact(replication.getBytes("tail-bytes-max")),
+                NodeSettings.bytes(replication, "shipment-bytes"),
+                NodeSettings.bytes(replication, "tail-bytes-max"),
                 retention,
                 recoveryTimeout);
     }

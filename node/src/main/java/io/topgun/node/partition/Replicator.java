@@ -80,7 +80,7 @@ final class Replicator {
         notes.recovered(state, nowMs);
         onState = listener;
         onState.accept(following.own());
-        shipping.restart(state.seq());
+        shipping.restart(state);
         ClusterView view = ports.directory().view();
         siblingsAre(Sibling.of(view, partition), view.isComplete(), state);
     }
@@ -234,7 +234,7 @@ final class Replicator {
                 var taken = Clash.isWithForgotten(shipment, state) ? shipment.onlyFrontier() : shipment;
                 reached.add(taken);
                 frontierMs = Math.max(frontierMs, taken.frontierMs());
-                cells.addAll(take(taken, admission));
+                cells.addAll(take(taken, admission, state.logs()));
             }
         }
         arrived.clear();
@@ -261,12 +261,13 @@ final class Replicator {
         return true;
     }
 
-    private List<Event> take(Replication.Shipment shipment, Admission admission) {
+    private List<Event> take(Replication.Shipment shipment, Admission admission, Logs logs) {
         List<Entry> entries = shipment.entries();
         Admission.Arrival arrival = admission.arrive(entries, isTrusted(shipment.state()));
         ports.replicas().metrics().shipped(shipment.bytes());
         ports.replicas().metrics().arrived(arrival);
-        return shipment.events(entries, arrival.changes());
+        boolean isSaved = arrival.changes().isEmpty() && shipment.isWorthSaving(logs, settings.unsavedBytesMax());
+        return shipment.events(entries, isSaved ? List.of(List.of()) : arrival.changes());
     }
 
     /** Takes an answer in the comparison under way. */

@@ -44,21 +44,19 @@ final class Shipping {
         return isShipped() ? 0 : tail.writtenSeq() - Math.max(followers.highWater(), recoveredSeq);
     }
 
-    /** The replica has recovered up to this number; who asked it before asks again. */
-    void restart(long seq) {
-        recoveredSeq = seq;
-        tail.restart(seq);
+    /** The replica has recovered; who asked it before asks again. */
+    void restart(PartitionState state) {
+        recoveredSeq = state.seq();
+        tail.restart(state.ownSeq(), state.seq());
         followers.restart();
     }
 
     /** A change is in the journal. */
     void changed(Event event, long seq) {
-        switch (event) {
-            case Event.Merged merged -> tail.written(seq, List.of(merged.block()));
-            case Event.FrontierAdvanced advanced -> tail.written(seq, List.of());
-            case Event.Shipped shipped -> tail.passed(seq);
-            case Event.Repaired repaired -> tail.passed(seq);
-            case Event.Note note -> tail.passed(seq);
+        if (event.isOwn()) {
+            tail.written(seq, event.entries().isEmpty() ? List.of() : List.of(event.block()));
+        } else {
+            tail.passed(seq);
         }
         if (!followers.hasSiblings()) {
             tail.trim(seq); // what those who are there have was let go when they told

@@ -17,12 +17,13 @@ import org.apache.pekko.persistence.typed.SnapshotAdapter;
  * <p>Row key: map name, a zero byte (no map name has one), key. Row value: format version, sequence number, the cell in its canonical
  * form. Header: format version, then the numbers of {@link PartitionState.Mark}; since format 2 a byte with the number of positions in
  * siblings' logs, and each of these: store, incarnation, number, and a byte that is 1 if it is complete; then a byte that is 1 if the
- * replica still copies the partition, in format 2 only if it does; since format 3 when the replica was live, and its origin, which may be missing.
+ * replica still copies the partition, in format 2 only if it does; since format 3 when the replica was live, its origin, and the number
+ * of its last own change, of which the last one or two may be missing.
  */
 final class SnapshotCodec implements SnapshotAdapter<PartitionState> {
     private static final byte VERSION = 1;
     private static final byte HEADER_VERSION = 3;
-    private static final int HEADER_BYTES = 1 + 3 * Long.BYTES + 1 + 1 + 2 * Long.BYTES;
+    private static final int HEADER_BYTES = 1 + 3 * Long.BYTES + 1 + 1 + 3 * Long.BYTES;
     private static final int LOG_BYTES = 3 * Long.BYTES + 1;
     private static final int PREFIX_BYTES = 1 + Long.BYTES;
 
@@ -71,6 +72,7 @@ final class SnapshotCodec implements SnapshotAdapter<PartitionState> {
         return header.put((byte) (mark.isCopying() ? 1 : 0))
                 .putLong(mark.liveMs())
                 .putLong(mark.originMs())
+                .putLong(mark.ownSeq())
                 .array();
     }
 
@@ -91,7 +93,8 @@ final class SnapshotCodec implements SnapshotAdapter<PartitionState> {
         boolean isCopying = buffer.hasRemaining() && buffer.get() != 0;
         long liveMs = buffer.hasRemaining() ? buffer.getLong() : 0;
         long originMs = buffer.hasRemaining() ? buffer.getLong() : 0;
-        return new PartitionState.Mark(seq, frontierMs, droppedSeq, logs, isCopying, liveMs, originMs);
+        long ownSeq = buffer.hasRemaining() ? buffer.getLong() : seq;
+        return new PartitionState.Mark(seq, frontierMs, droppedSeq, logs, isCopying, liveMs, originMs, ownSeq);
     }
 
     private static byte[] rowKey(String map, String key) {

@@ -33,11 +33,16 @@ final class Tail {
         this.bytesMax = bytesMax;
     }
 
-    /** Begins anew behind a number. */
-    void restart(long seq) {
+    /**
+     * Begins anew behind a number.
+     *
+     * @param ownSeq behind which all came from siblings. Who has the log up to there lacks nothing of a tail, and would else compare digests
+     *     with a replica that has just begun to catch up
+     */
+    void restart(long ownSeq, long seq) {
         written.clear();
         bytes = 0;
-        fromSeq = seq;
+        fromSeq = ownSeq;
         toSeq = seq;
         writtenSeq = seq;
     }

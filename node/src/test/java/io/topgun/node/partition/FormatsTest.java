@@ -66,9 +66,12 @@ class FormatsTest {
     @Test
     void shouldReadAndWriteWhetherThePartitionIsCopiedAndWhenItsReplicaWasLive() {
         PartitionState state = Histories.state().apply(written(new Event.Copying(), "01"));
-        assertMark("0000000000000001" + "00".repeat(17) + "01" + "00".repeat(16), state);
+        assertMark("0000000000000001" + "00".repeat(17) + "01" + "00".repeat(24), state);
         state.apply(written(new Event.Live(0x0102030405060708L, 9), "00" + "0102030405060708" + "0000000000000009"));
-        assertMark("0000000000000002" + "00".repeat(17) + "00" + "0102030405060708" + "0000000000000009", state);
+        String live = "00".repeat(17) + "00" + "0102030405060708" + "0000000000000009";
+        assertMark("0000000000000002" + live + "00".repeat(8), state);
+        state.apply(new Event.Merged(ENTRIES, block())).apply(new Event.HandedOver(1));
+        assertMark("0000000000000004" + live + "0000000000000003", state);
         written(new Event.Live(8, 9, List.of(7L)), "00" + "0000000000000008" + "0000000000000009" + "0000000000000007");
         assertEquals(new Event.Live(0, 0), SERIALIZER.fromBinary(new byte[1], "C1"), "as it was before");
         assertEquals(new Event.Live(8, 0), SERIALIZER.fromBinary(HexFormat.of().parseHex("000000000000000008"), "C1"));
@@ -92,11 +95,11 @@ class FormatsTest {
     @Test
     void shouldReadTheHeadersOfEarlierVersions() {
         String numbers = "0000000000000005" + "0000000000000006" + "0000000000000007";
-        PartitionState.Mark mark = new PartitionState.Mark(5, 6, 7, List.of(), false, 0, 0);
+        PartitionState.Mark mark = new PartitionState.Mark(5, 6, 7, List.of(), false, 0, 0, 5);
         assertEquals(mark, SnapshotCodec.mark(HexFormat.of().parseHex("01" + numbers)));
         assertEquals(mark, SnapshotCodec.mark(HexFormat.of().parseHex("02" + numbers + "00")));
         assertEquals(mark, SnapshotCodec.mark(HexFormat.of().parseHex("03" + numbers + "00".repeat(10))));
-        PartitionState.Mark copying = new PartitionState.Mark(5, 6, 7, List.of(), true, 0, 0);
+        PartitionState.Mark copying = new PartitionState.Mark(5, 6, 7, List.of(), true, 0, 0, 5);
         assertEquals(copying, SnapshotCodec.mark(HexFormat.of().parseHex("02" + numbers + "00" + "01")));
     }
 
@@ -110,10 +113,10 @@ class FormatsTest {
         state.apply(new Event.Shipped(position(3, true), ENTRIES, block()));
         RowsSnapshot snapshot = (RowsSnapshot) new SnapshotCodec(new CellCodec(), Histories.SIP).toJournal(state);
         byte[] header = snapshot.header();
-        assertEquals(43 + Logs.MAX * 25, header.length);
+        assertEquals(51 + Logs.MAX * 25, header.length);
         assertEquals(
                 "0000000000000003" + "0000000000000003" + "000000000000010e" + "01",
-                HexFormat.of().formatHex(header, header.length - 42, header.length - 17));
+                HexFormat.of().formatHex(header, header.length - 50, header.length - 25));
         assertEquals(state.logs().all(), SnapshotCodec.mark(header).logs());
     }
 }

@@ -60,6 +60,17 @@ class PatrolTest {
     }
 
     @Test
+    void shouldCompareOnceWithOneThatStaysReturning() {
+        Sibling stuck = sibling("pekko://c", ReplicaState.RETURNING);
+        patrol.siblings(List.of(A, B));
+        assertEquals(both(), next(0, true));
+        patrol.siblings(List.of(A, B, stuck));
+        assertEquals(List.of(Optional.of(A), Optional.of(B), Optional.of(stuck)), next(30, true));
+        patrol.siblings(List.of(A, B, stuck));
+        assertEquals(both(), next(60, true));
+    }
+
+    @Test
     void shouldCompareAgainWhenItIsTime() {
         patrol.siblings(List.of(A, B));
         assertEquals(both(), next(0, true));

@@ -291,11 +291,8 @@ class ReturningReplicaTest {
         }
         replicas.settle();
         away.start();
-        while (away.state
-                .logs()
-                .of(there.storeId)
-                .filter(position -> !position.isComplete())
-                .isEmpty()) {
+        while (away.state.logs().all().stream().allMatch(LogPosition::isComplete)) {
+            assertFalse(replicas.network.isQuiet(), "it has caught up by one shipment");
             replicas.deliver(0);
         }
         there.write("gone", removed(450));

@@ -32,7 +32,7 @@ class ShippingTest {
             1_000);
 
     ShippingTest() {
-        shipping.restart(0);
+        shipping.restart(state);
         siblings(A, B);
     }
 
@@ -170,7 +170,7 @@ class ShippingTest {
     @Test
     void shouldRefuseAPositionThatTheTailDoesNotReachBackTo() {
         write("k1");
-        shipping.restart(state.seq());
+        shipping.restart(state);
         write("k2");
         assertTrue(isRefused(at(0), false));
         assertFalse(isRefused(at(0), true));
@@ -178,9 +178,20 @@ class ShippingTest {
     }
 
     @Test
+    void shouldReachBackToTheLastOwnChangeBehindARestart() {
+        write("written");
+        arrive("arrived");
+        shipping.restart(state);
+        assertTrue(isRefused(at(0), false));
+        Replication.Shipment moved = follow(A, at(1), false).orElseThrow();
+        assertTrue(moved.isGood());
+        assertEquals(at(2).seq(), moved.next().seq());
+    }
+
+    @Test
     void shouldNeitherLagByWhatItHasRecoveredNorTakeItForShipped() {
         write("k1");
-        shipping.restart(state.seq());
+        shipping.restart(state);
         assertEquals(0, shipping.lag());
         assertFalse(shipping.isShipped());
         write("k2");

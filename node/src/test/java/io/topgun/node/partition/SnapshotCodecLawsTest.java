@@ -176,6 +176,7 @@ class SnapshotCodecLawsTest {
 
     private static void assertSame(PartitionState before, PartitionState after) {
         assertEquals(before.seq(), after.seq());
+        assertEquals(before.ownSeq(), after.ownSeq());
         assertEquals(before.frontierMs(), after.frontierMs());
         assertEquals(changes(before), changes(after));
         for (long position = 0; position <= before.seq(); position++) {
