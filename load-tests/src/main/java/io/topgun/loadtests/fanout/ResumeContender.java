@@ -32,7 +32,7 @@ final class ResumeContender implements Contender<ResumeLoad> {
         long end = System.nanoTime() + time.toNanos();
         do {
             all.add(comeBack(load));
-        } while (System.nanoTime() < end);
+        } while (System.nanoTime() < end || all.size() % 2 == 0);
         all.sort(Comparator.comparing(sample -> sample.figures().getOrDefault(Metric.SECONDS, 0.0)));
         return all.get(all.size() / 2);
     }

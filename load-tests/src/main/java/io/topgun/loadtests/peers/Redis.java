@@ -34,6 +34,8 @@ public final class Redis {
                 "127.0.0.1",
                 "--port",
                 Integer.toString(port),
+                "--tcp-backlog", // a node's: with 511, one of a thousand that come at once may wait a second
+                "16384",
                 "--dir",
                 directory.toString(),
                 "--save",

@@ -4,6 +4,7 @@ import io.topgun.loadtests.ProcessUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.HdrHistogram.Histogram;
 
 /** Something that takes writes and says when it has them. */
 interface Store extends AutoCloseable {
@@ -19,6 +20,11 @@ interface Store extends AutoCloseable {
 
     /** The run is over, and others have their turn. */
     default void rest() {}
+
+    /** The times that count for the last run, of which the generator has measured these. */
+    default Histogram nanos(Histogram measured) {
+        return measured;
+    }
 
     /** What the processes that store have used. */
     ProcessUsage usage() throws IOException;

@@ -38,7 +38,7 @@ final class StoreContender implements Contender<WriteLoad> {
         }
         Sample sample = Sample.empty()
                 .with(Metric.RATE, ops / outcome.seconds())
-                .with(outcome.nanos())
+                .with(store.nanos(outcome.nanos()))
                 .with(before, after, ops)
                 .with(Metric.GENERATOR, (generatorAfter.cpuMicros() - generatorBefore.cpuMicros()) / ops)
                 .with(Metric.LAG, outcome.lagNanos() / 1e6);

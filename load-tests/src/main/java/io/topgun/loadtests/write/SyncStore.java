@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /** One file, to which one writer appends a frame and syncs it: the least that a durable write can take. */
 final class SyncStore implements Store.InProcess {
@@ -19,6 +21,7 @@ final class SyncStore implements Store.InProcess {
     private final FileChannel file;
     private final Path path;
     private final Puts puts = new Puts(0);
+    private final Recorder syncs = new Recorder(3);
     private long written;
 
     SyncStore(Path directory) throws IOException {
@@ -36,12 +39,21 @@ final class SyncStore implements Store.InProcess {
         for (int i = 0; i < ops; i++) {
             frame.writeBytes(puts.next().valueBytes());
         }
+        ByteBuffer bytes = ByteBuffer.wrap(frame.toByteArray());
+        long start = System.nanoTime();
         try {
-            written += file.write(ByteBuffer.wrap(frame.toByteArray()));
+            written += file.write(bytes);
             file.force(false);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        syncs.recordValue(System.nanoTime() - start);
+    }
+
+    /** Those of the system calls alone: on a quick disk the generator's waking and the way to this thread are a good part of a sync. */
+    @Override
+    public Histogram nanos(Histogram measured) {
+        return syncs.getIntervalHistogram();
     }
 
     @Override

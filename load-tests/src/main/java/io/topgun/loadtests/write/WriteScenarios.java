@@ -24,8 +24,8 @@ public final class WriteScenarios {
             Metric.CPU_AT_REST,
             Metric.GENERATOR,
             Metric.MEMORY);
-    private static final String LOAD =
-            WriteLoad.CONNECTIONS + " writers, values of about 150 bytes, random keys out of " + Batches.KEYS;
+    private static final String LOAD = WriteLoad.CONNECTIONS + " writers, random keys out of " + Batches.KEYS
+            + ", values of about 150 bytes; half of ours are objects of six fields, all of a peer's are texts";
 
     private static final String REDIS = "redis";
     private static final String OLD = "topgun 2.2.0";
@@ -65,7 +65,7 @@ public final class WriteScenarios {
                         rocksDb(),
                         new Entrant<>(
                                 SYNC,
-                                "the line for latency: one writer appends a frame to a file and syncs it",
+                                "the line for latency: one writer appends a frame to a file and syncs it; only these two calls are timed",
                                 directory -> new StoreContender(new SyncStore(directory)))),
                 COLUMNS,
                 RATIOS,
