@@ -10,6 +10,7 @@ import io.topgun.protocol.ProtocolException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -62,8 +63,12 @@ final class OpenMap {
         return replicas.size() > 1;
     }
 
-    /** Gives whether that was the last one. */
+    /** Gives whether that was the last one. It shows no write of the others any more, as it would not hear of a refusal. */
     boolean close(Replica replica) {
+        List<Map.Entry<String, Delta>> writes = new ArrayList<>();
+        replica.forEachWrite((key, write) -> writes.add(Map.entry(key, write)));
+        writes.forEach(write -> replica.lift(write.getKey(), write.getValue()));
+        writes.stream().map(Map.Entry::getKey).distinct().forEach(replica::refresh);
         replicas.remove(replica);
         return replicas.isEmpty();
     }

@@ -68,9 +68,10 @@ class ReleaseTest {
     @Test
     void shouldLetGoOfASelectionWhileOthersWriteToItsMap() {
         assertFalse(map.set("a", Map.of("x", 1)).isDone());
-        String part = client.selection("m", Map.of("x", 1)).name();
-        assertTrue(client.release(part));
-        assertFalse(client.release(part));
+        LiveMap<Object> part = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
+        assertTrue(client.release(part.name()));
+        assertFalse(client.release(part.name()));
+        assertFalse(part.has("a"), "it may yet be refused");
         LiveMap<Object> again = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
         assertTrue(again.has("a"));
     }
