@@ -19,7 +19,7 @@ public final class Head {
 
     private volatile Optional<End> end = Optional.empty();
 
-    /** @param seenSeq number of the last change that was more than a note: who has all up to there has all there is */
+    /** @param seenSeq number of the last change that was more than a note or a position: who has all up to there has all there is */
     private record End(long seq, long seenSeq, long droppedSeq, long frontierMs, MapFilter maps, long heapBytes) {}
 
     /** A head that is nowhere yet. */

@@ -69,6 +69,11 @@ final class Patrol {
                 : running.stream().filter(one -> asking.contains(one.id())).findFirst();
     }
 
+    /** All that a sibling had is here. */
+    void compared(Sibling with) {
+        returned.remove(with);
+    }
+
     /** A comparison with a sibling is over; whether that had asked for one. */
     boolean ended(NodeId with) {
         return asking.remove(with);
@@ -85,8 +90,6 @@ final class Patrol {
         } else if (!due.isEmpty() && due.size() >= live.size()) {
             beganMs = nowMs;
         }
-        Optional<Sibling> next = Optional.ofNullable(due.poll());
-        next.ifPresent(returned::remove);
-        return next;
+        return Optional.ofNullable(due.poll());
     }
 }

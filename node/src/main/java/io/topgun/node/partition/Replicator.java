@@ -329,6 +329,7 @@ final class Replicator {
                 comparison = Optional.empty();
                 one.done(state);
                 Sibling with = one.with();
+                patrol.compared(with);
                 if (patrol.ended(with.id()) && one.hasTakenAll()) {
                     handOver.inherited(with.id(), done.seq(), state);
                 }

@@ -65,9 +65,12 @@ class PatrolTest {
         patrol.siblings(List.of(A, B));
         assertEquals(both(), next(0, true));
         patrol.siblings(List.of(A, B, stuck));
-        assertEquals(List.of(Optional.of(A), Optional.of(B), Optional.of(stuck)), next(30, true));
+        List<Optional<Sibling>> all = List.of(Optional.of(A), Optional.of(B), Optional.of(stuck));
+        assertEquals(all, next(30, true));
+        assertEquals(all, next(60, true), "that came to nothing");
+        patrol.compared(stuck);
         patrol.siblings(List.of(A, B, stuck));
-        assertEquals(both(), next(60, true));
+        assertEquals(both(), next(90, true));
     }
 
     @Test
