@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Limits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -35,8 +36,6 @@ public record NodeSettings(
 
     /** A scheme, a host and perhaps a port. */
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*A-Z]+");
-
-    private static final Pattern URL = Pattern.compile("(?i)(http|ws)s?://[^/\\s]+\\S*");
 
     /** An origin with the port that browsers leave out. */
     private static final Pattern DEFAULT_PORT = Pattern.compile("^(http://.*):80$|^(https://.*):443$");
@@ -152,7 +151,11 @@ public record NodeSettings(
 
     /** Clients pass over an address that is none, and would not go on at this node. */
     private static void checkPublicUrl(String url) {
-        if (!url.isEmpty() && !URL.matcher(url).matches()) {
+        try {
+            if (!url.isEmpty()) {
+                var unused = Addresses.sync(url.replace('_', '-')); // browsers take such a host, though Java does not
+            }
+        } catch (IllegalArgumentException e) {
             throw new SettingsException(
                     "Invalid setting: topgun.http.public-url is " + url + ", no address as https://a.example.org");
         }

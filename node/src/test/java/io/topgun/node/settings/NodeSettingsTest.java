@@ -80,6 +80,7 @@ class NodeSettingsTest {
                 "topgun.http.allowed-origins = [\"localhost:5173\"]",
                 "topgun { http.public-url = \"a.example.org\", auth.tokens = [a-long-secret] }",
                 "topgun { http.public-url = \"a.example.org:443\", auth.tokens = [a-long-secret] }",
+                "topgun { http.public-url = \"http://:8080\", auth.tokens = [a-long-secret] }",
                 "topgun.limits.frame-bytes-max = 0",
                 "topgun.limits.frame-bytes-max = 64 KiB",
                 "topgun.limits.frame-bytes-max = 4 MiB",
