@@ -19,7 +19,7 @@ record Allowed(List<Selection> rows, long nowMs) {
     /** Long enough for the replicas of a partition to bring each other up to date. */
     private static final long BEHIND_MS = 10_000;
 
-    /** By which the clock of an honest client may be ahead: it is corrected no better than to a round trip. */
+    /** A client's clock is corrected no better than to a round trip. One that has seen a stamp from further ahead has to wait. */
     private static final long LEAD_MS = 1_000;
 
     /** Whether it may change an entry that is so: one of its own, or none. */
