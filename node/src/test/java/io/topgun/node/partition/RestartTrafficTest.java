@@ -39,6 +39,10 @@ class RestartTrafficTest {
 
     @Test
     void shouldNotShipAReplicaItsOwnWritesAgain() {
+        // Without any position in their logs it would compare digests, and be shipped nothing either.
+        replicas.machines.forEach(machine -> machine.write("by" + machine.index, value(100, 1)));
+        replicas.deliverAll();
+        write("since");
         replicas.settle();
         writer.stop();
         replicas.shippedBytes = 0;
