@@ -60,7 +60,7 @@ final class ClientCore implements Connection.Owner {
     private final Map<String, OpenMap> maps = new HashMap<>();
     /** Also of selections, under their names. */
     private final Map<String, Replica> replicas = new HashMap<>();
-    /** Names of replicas to let go of once nothing of their maps is unsent. */
+    /** Names of replicas to let go of once no unsent write needs them. */
     private final Set<String> leaving = new HashSet<>();
     /** Why nothing is written any more. */
     private Optional<ProtocolException> end = Optional.empty();
