@@ -46,7 +46,9 @@ final class EventLog {
 
     /** The highest sequence number ever given to an event of the id, deleted ones included; 0 if none. */
     long highestSequenceNr(String persistenceId) {
-        return store.read(reader -> SequenceNrs.read(persistenceId, reader).highest());
+        // Else a deletion could come between the row, which lags, and the last event.
+        return store.read(now -> now.atOneMoment(
+                reader -> SequenceNrs.read(persistenceId, reader).highest()));
     }
 
     /** Looks into the tables until one has it, where a scan would seek in each. */

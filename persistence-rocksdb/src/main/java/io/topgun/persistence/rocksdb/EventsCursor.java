@@ -28,7 +28,9 @@ final class EventsCursor implements Cursor<EventEnvelope> {
 
     @Override
     public Page<EventEnvelope> read() {
-        long last = live ? to : Math.min(to, query.log().highestSequenceNr(query.persistenceId()));
+        long last = live ? to : Math.min(to, highest());
+        // Asked before the scan, which then misses nothing; the last number may have no event, or none any more.
+        boolean isWritten = !live || (to < Long.MAX_VALUE && highest() >= to);
         List<EventEnvelope> envelopes = new ArrayList<>();
         long[] next = {from};
         long[] bytes = {0};
@@ -38,12 +40,17 @@ final class EventsCursor implements Cursor<EventEnvelope> {
             bytes[0] += eventBytes;
             return next[0] - from < query.eventsMax() && bytes[0] < query.bytesMax();
         });
-        return new Page<>(envelopes, new EventsCursor(query, next[0], last, live), then(next[0], last));
+        return new Page<>(envelopes, new EventsCursor(query, next[0], last, live), then(next[0], last, isWritten));
     }
 
-    private Then then(long next, long last) {
+    private long highest() {
+        return query.log().highestSequenceNr(query.persistenceId());
+    }
+
+    private Then then(long next, long last, boolean isWritten) {
         if (next > last) return Then.END;
-        return next == from ? Then.CAUGHT_UP : Then.MORE;
+        if (next > from) return Then.MORE;
+        return isWritten ? Then.END : Then.CAUGHT_UP;
     }
 
     private void adapt(PersistentRepr event, List<EventEnvelope> envelopes) {

@@ -107,7 +107,7 @@ final class PagesStage<T> extends GraphStage<SourceShape<T>> {
             reads.threads().execute(() -> {
                 try {
                     arrived.invoke(from.read());
-                } catch (Exception e) { // The thread's edge; serializers may throw anything.
+                } catch (Throwable e) { // The thread's edge; serializers may throw anything.
                     failed.invoke(e);
                 }
             });

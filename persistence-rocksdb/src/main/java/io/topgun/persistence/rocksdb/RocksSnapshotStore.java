@@ -1,6 +1,7 @@
 package io.topgun.persistence.rocksdb;
 
 import com.typesafe.config.Config;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.dispatch.Futures;
@@ -95,9 +96,13 @@ public final class RocksSnapshotStore extends SnapshotStore {
     private Future<Void> delete(String persistenceId, SnapshotSelectionCriteria criteria, boolean rowsToo) {
         if (criteria.minTimestamp() <= 0 && criteria.maxTimestamp() == Long.MAX_VALUE)
             return delete(new DeleteSnapshots.Target(persistenceId, criteria, Optional.empty(), rowsToo));
-        return afterWrites(() -> snapshots.matching(persistenceId, criteria))
+        // Rows go at once: behind the read they may be those of a later save. That waits for earlier writes, too.
+        return delete(new DeleteSnapshots.Target(persistenceId, criteria, Optional.of(List.of()), rowsToo))
                 .flatMap(
-                        keys -> delete(new DeleteSnapshots.Target(persistenceId, criteria, Optional.of(keys), rowsToo)),
+                        done -> reads.read(() -> snapshots.matching(persistenceId, criteria)),
+                        context().dispatcher())
+                .flatMap(
+                        keys -> delete(new DeleteSnapshots.Target(persistenceId, criteria, Optional.of(keys), false)),
                         context().dispatcher());
     }
 

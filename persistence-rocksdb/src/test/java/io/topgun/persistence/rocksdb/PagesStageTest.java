@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scala.NotImplementedError;
 
 class PagesStageTest {
     @TempDir
@@ -66,7 +67,7 @@ class PagesStageTest {
     }
 
     @Test
-    void shouldFailWithTheReadsOwnError() {
+    void shouldFailWithTheReadsOwnException() {
         Cursor<Integer> broken = () -> {
             throw new IllegalStateException("broken");
         };
@@ -74,6 +75,18 @@ class PagesStageTest {
                 .getCause();
         assertEquals(
                 "broken", assertInstanceOf(IllegalStateException.class, failure).getMessage());
+    }
+
+    @Test
+    void shouldFailWithTheReadsOwnError() {
+        Cursor<Integer> broken = () -> {
+            throw new NotImplementedError("broken"); // no exception, and not fatal to Pekko
+        };
+        Throwable failure = assertThrows(CompletionException.class, () -> run(broken, Optional.empty()))
+                .getCause();
+        assertEquals(
+                "broken",
+                assertInstanceOf(NotImplementedError.class, failure.getCause()).getMessage()); // a promise wraps it
     }
 
     @Test

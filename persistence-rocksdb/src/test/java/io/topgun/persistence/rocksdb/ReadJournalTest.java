@@ -183,6 +183,15 @@ class ReadJournalTest {
     }
 
     @Test
+    void shouldEndALiveQueryWhoseLastNumberIsDeleted() throws Exception {
+        journal.writeTexts(1, 20);
+        journal.deleteTo(15);
+        Live<Long> live = Live.of(queries.eventsByPersistenceId(id, 1, 9).map(EventEnvelope::sequenceNr));
+        live.done().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        assertEquals(List.of(), List.copyOf(live.seen()));
+    }
+
+    @Test
     void shouldLoseNoEventWhenWritesRaceTheQuery() {
         Live<Long> live = Live.of(queries.eventsByPersistenceId(id, 1, 2000).map(EventEnvelope::sequenceNr));
         for (long n = 1; n <= 2000; n++) journal.send(List.of(atomic(journal.event(n, "x"))));

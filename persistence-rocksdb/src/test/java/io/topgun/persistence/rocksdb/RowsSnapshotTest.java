@@ -152,6 +152,15 @@ class RowsSnapshotTest {
     }
 
     @Test
+    void shouldKeepTheRowsThatAreSavedBehindADeletionByTime() {
+        store.deleteAndSave(
+                SnapshotSelectionCriteria.create(MAX, MAX - 1),
+                30,
+                changes("h").put(bytes("n"), bytes("1")).build());
+        assertLoads(30, "h", Map.of("n", "1"));
+    }
+
+    @Test
     void shouldKeepTheRowsWhenPekkoDeletesAfterASaveThatTimedOut() {
         store.timeOutSave(10);
         store.save(11, changes("h").build());

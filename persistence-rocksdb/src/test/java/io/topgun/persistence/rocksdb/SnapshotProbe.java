@@ -1,8 +1,12 @@
 package io.topgun.persistence.rocksdb;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.DeleteSnapshotSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
@@ -69,6 +73,15 @@ final class SnapshotProbe {
     void delete(SnapshotSelectionCriteria criteria) {
         tell(new DeleteSnapshots(id, criteria));
         probe.expectMsg(WAIT, new DeleteSnapshotsSuccess(criteria));
+    }
+
+    /** Does not wait for the one before it asks for the other. */
+    void deleteAndSave(SnapshotSelectionCriteria criteria, long sequenceNr, Object snapshot) {
+        tell(new DeleteSnapshots(id, criteria));
+        tell(new SaveSnapshot(new SnapshotMetadata(id, sequenceNr, 0), snapshot));
+        assertEquals(
+                Set.of(DeleteSnapshotsSuccess.class, SaveSnapshotSuccess.class),
+                probe.receiveN(2, WAIT).stream().map(Object::getClass).collect(Collectors.toSet()));
     }
 
     /** Gives the store what it gets when the circuit breaker gave up on a save before its commit. */
