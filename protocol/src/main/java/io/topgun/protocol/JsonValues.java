@@ -66,7 +66,7 @@ public final class JsonValues {
     /** Reads the object that begins at the parser's token as fields. */
     public Fields fields(JsonParser parser) throws IOException {
         CborWriter items = new CborWriter();
-        List<Member> members = members(parser, items, limits.depthMax());
+        List<Member> members = members(parser, items, limits.depthMax() + 1); // each field is a value
         if (members.size() > limits.fieldsMax()) {
             throw new ProtocolException(
                     ErrorCode.TOO_MANY_FIELDS, members.size() + " fields, more than " + limits.fieldsMax());
@@ -80,6 +80,7 @@ public final class JsonValues {
             if (length == 0 || length > limits.keyBytesMax()) {
                 throw invalid("Field name of " + length + " bytes");
             }
+            items.text(member.name()); // which refuses a lone surrogate
             checkSize(member.to() - member.from());
             values.raw(items.buffer(), member.from(), member.to());
         }

@@ -89,6 +89,27 @@ class JsonValuesTest {
     }
 
     @Test
+    void shouldLetEachFieldBeAsDeepAsAValueAsTheServerDoes() throws IOException {
+        assertEquals(
+                32,
+                VALUES.fields(parser("{\"a\":" + "[".repeat(32) + "]".repeat(32) + "}"))
+                        .values()
+                        .length);
+        assertThrows(
+                ProtocolException.class,
+                () -> VALUES.fields(parser("{\"a\":" + "[".repeat(33) + "]".repeat(33) + "}")));
+    }
+
+    @Test
+    void shouldRefuseALoneSurrogateInTheNameOfAField() throws IOException {
+        try (JsonParser ofChars =
+                FACTORY.createParser("{\"\ud800\": 1}".toCharArray())) { // that of bytes refuses it itself
+            ofChars.nextToken();
+            assertThrows(ProtocolException.class, () -> VALUES.fields(ofChars));
+        }
+    }
+
+    @Test
     void shouldRefuseWhenValueIsTooLarge() throws IOException {
         assertEquals(5 + 262_139, VALUES.value(parser("\"" + "x".repeat(262_139) + "\"")).length);
         ProtocolException refusal =
