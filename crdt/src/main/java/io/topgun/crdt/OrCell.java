@@ -1,12 +1,11 @@
 package io.topgun.crdt;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -90,11 +89,11 @@ public final class OrCell implements Cell {
 
     /** The values that are there, each once, the oldest first. */
     public List<byte[]> values() {
-        Set<ByteBuffer> values = new LinkedHashSet<>();
-        for (OrTag tag : tags) {
-            tag.value().map(ByteBuffer::wrap).ifPresent(values::add);
-        }
-        return values.stream().map(ByteBuffer::array).toList();
+        Set<byte[]> seen = new TreeSet<>(Arrays::compare); // values may be chosen to share a hash
+        return tags().stream()
+                .flatMap(tag -> tag.value().stream())
+                .filter(seen::add)
+                .toList();
     }
 
     /** The part in which some values are; empty if there is none of them. */

@@ -3,6 +3,7 @@ package io.topgun.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -12,9 +13,11 @@ import io.topgun.crdt.OrCell;
 import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.ProtocolException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +63,24 @@ class LiveOrMapTest {
         assertFalse(labels.remove("a", 1).isDone());
 
         assertEquals(List.of(), labels.get("a"));
+    }
+
+    /** The hash of a buffer takes its bytes from the last one on, and is the same for "aA" and "BB". */
+    @Test
+    void shouldReadValuesThatWereChosenToShareAHashInLittleTime() {
+        OrTag[] tags = new OrTag[1 << 16];
+        Arrays.setAll(tags, i -> {
+            String text =
+                    Integer.toBinaryString(tags.length + i).replace("0", "aA").replace("1", "BB");
+            return OrTag.live(
+                    Stamp.of(1 + i, 0, "w"), new CborWriter().text(text).toByteArray());
+        });
+        labels.replica.slice(Partitions.of("a")).merge("a", OrCell.of(tags));
+
+        assertEquals(
+                tags.length,
+                assertTimeoutPreemptively(
+                        Duration.ofSeconds(10), () -> labels.get("a").size()));
     }
 
     @Test
