@@ -26,6 +26,9 @@ final class Bounds {
     /** Rows of up to so many times their block are taken for no larger than that. */
     private static final int ROWS_BY_BLOCK = 8;
 
+    /** Of a stamp in a block, about. With a writer that no other has it takes three or four times as much. */
+    private static final long STAMP_BYTES = 16;
+
     private Bounds() {}
 
     /** As what an entry is refused that an operation would make too large; empty if it would not. */
@@ -106,8 +109,8 @@ final class Bounds {
         long values = switch (cell) {
             case ValueCell value -> value.value().isPresent() ? value.value().get().length : 0;
             case FieldsCell fields -> bytes(fields);
-            case OrCell or -> 16L * or.tags().size() + or.valueBytes();
-            case CounterCell counter -> 16L + 16L * counter.shares().size();
+            case OrCell or -> STAMP_BYTES * or.tags().size() + or.valueBytes();
+            case CounterCell counter -> 16 + STAMP_BYTES * counter.shares().size();
         };
         return key.length() + values + 16;
     }
@@ -122,8 +125,9 @@ final class Bounds {
 
     private static long bytes(FieldsCell fields) {
         long bytes = fields.values().length;
-        for (String name : fields.names()) {
-            bytes += name.length() > SHARED_NAME_MAX ? 8 + name.length() : 8;
+        for (int i = 0; i < fields.size(); i++) {
+            int name = fields.names()[i].length();
+            bytes += 8 + (name > SHARED_NAME_MAX ? name : 0) + (fields.ownStamp(i) == null ? 0 : STAMP_BYTES);
         }
         return bytes;
     }

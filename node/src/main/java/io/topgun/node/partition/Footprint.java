@@ -19,7 +19,7 @@ final class Footprint {
     private static final int SUMS_BYTES = 24;
     private static final int TAG_BYTES = 44;
     private static final int SHARE_BYTES = 60;
-    private static final int STAMP_BYTES = 24;
+    private static final int STAMP_BYTES = 8;
     private static final int NAME_BYTES = 36;
     /** An object with more is taken for one whose names are data, as ids, and shared with no other. */
     private static final int SHAPE_FIELDS_MAX = 64;

@@ -3,6 +3,7 @@ package io.topgun.node.partition;
 import static io.topgun.node.partition.Histories.merged;
 import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.CborItems;
 import io.topgun.crdt.Cell;
@@ -13,7 +14,9 @@ import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Shares;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.CborWriter;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
@@ -122,6 +125,29 @@ class BoundsTest {
         }
         assertEquals(4 * Limits.defaults().frameBytesMax() / 200_000, taken);
         assertEquals(List.of(), write(Limits.defaults(), op(1, "k", update(99, "f0", ONE))));
+    }
+
+    /** Each with a writer of its own, which is most of what it takes on the wire. */
+    @Test
+    void shouldRefuseRemovedFieldsBeforeTheyAreMoreThanAJavaClientTakes() {
+        for (int first = 0;
+                write(Limits.defaults(), op(1, "k", removalsFrom(first))).isEmpty(); ) {
+            first += 10_000;
+        }
+        Entry entry = new Entry("m", "k", state.cell("m", "k").orElseThrow());
+        int bytes = BlockCodec.toBytes(List.of(entry)).length;
+        assertTrue(bytes < 8 << 20, bytes + " bytes");
+    }
+
+    private static Cell removalsFrom(int first) {
+        String[] names = IntStream.range(first, first + 10_000)
+                .mapToObj(i -> Integer.toString(36 * 36 * 36 + i, 36))
+                .toArray(String[]::new);
+        Stamp[] stamps =
+                Arrays.stream(names).map(name -> Stamp.of(1, 0, name.repeat(8))).toArray(Stamp[]::new);
+        byte[] removed = new byte[names.length];
+        Arrays.fill(removed, CborItems.UNDEFINED);
+        return FieldsCell.of(Optional.empty(), names, removed, stamps);
     }
 
     private List<ErrorCode> writeWhileFull(String key, Cell delta) {
