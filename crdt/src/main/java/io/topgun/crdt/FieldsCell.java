@@ -191,7 +191,12 @@ public final class FieldsCell implements Cell {
 
     @Override
     public long newestMs() {
-        long newest = writer == null ? 0 : Math.max(Stamp.msOf(time), life().touchedMs());
+        return Math.max(changedMs(), life().touchedMs());
+    }
+
+    /** The time of its newest stamp, whenever it was touched. */
+    public long changedMs() {
+        long newest = writer == null ? 0 : Stamp.msOf(time);
         if (stamps != null) {
             for (Stamp stamp : stamps) {
                 newest = stamp == null ? newest : Math.max(newest, stamp.ms());

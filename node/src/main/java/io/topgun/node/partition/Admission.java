@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CellKind;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
@@ -27,6 +28,8 @@ final class Admission {
     private static final long MERGED_BYTES_MAX = 256 << 20;
     /** Entries up to this size are changed beyond that, or who adds to a large set would have those beside it refused. */
     private static final long SMALL_ENTRY_BYTES = 16 << 10;
+    /** Of the objects that are written again for touches in one turn. One frame can fill the turns of all partitions. */
+    private static final long TOUCHED_BYTES_MAX = 128 << 10;
 
     private final Limits limits;
     private final boolean isFull;
@@ -35,6 +38,7 @@ final class Admission {
     private final BiFunction<String, String, Optional<Cell>> cells;
     private final Map<Address, Pending> pending = new LinkedHashMap<>();
     private long mergedBytes;
+    private long touchedBytes;
 
     /**
      * An admission to a state.
@@ -250,7 +254,20 @@ final class Admission {
         if (Bounds.isPastSum(joined) && !(state != null && Bounds.isPastSum(state))) {
             return rejection(op, ErrorCode.INVALID_VALUE, "a sum of the counter would pass 2^53-1");
         }
+        if (op.delta() instanceof FieldsCell touch && touch.isTouch()) {
+            return touch(op, entry, joined);
+        }
         take(entry, op.delta(), joined);
+        return Optional.empty();
+    }
+
+    /** Passes on all of an object: a reader or a sibling whom its touch reached first would show an empty one. */
+    private Optional<Rejection> touch(Op op, Pending entry, Cell object) {
+        if (touchedBytes > TOUCHED_BYTES_MAX) {
+            return rejection(op, ErrorCode.OVERLOADED, "too many touches of large objects at once");
+        }
+        touchedBytes += Bounds.wholeBytes(op.key(), object);
+        take(entry, object, object);
         return Optional.empty();
     }
 

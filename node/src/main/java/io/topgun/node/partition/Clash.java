@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class Clash {
     private Clash() {}
 
-    /** Whether a whole value takes the place of an object. It is as late as when it was set: its touch has all of it, too. */
+    /** Whether a whole value takes the place of an object. Each is as late as when it was written, not touched. */
     static boolean isToReplace(@Nullable Cell state, Cell delta) {
-        return state instanceof FieldsCell
+        return state instanceof FieldsCell object
                 && delta instanceof ValueCell value
-                && Stamp.msOf(value.time()) >= state.newestMs();
+                && Stamp.msOf(value.time()) >= object.changedMs();
     }
 
     /**

@@ -7,9 +7,13 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.CborWriter;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,37 @@ class TouchTest {
     void shouldNotPutAValueInThePlaceOfALaterObject() {
         Cell touched = ValueCell.set(Stamp.of(100, 0, "w"), new byte[] {1}, Life.of(0, IDLE_MS, 300));
         assertEquals(List.of(ErrorCode.KIND_MISMATCH), refused(object(200), touched));
+    }
+
+    @Test
+    void shouldNotKeepALaterValueFromThePlaceOfItsObject() {
+        Cell later = ValueCell.set(Stamp.of(200, 0, "x"), new byte[] {1}, Life.FOREVER);
+        assertEquals(List.of(), refused(object(100), touch(100, 300), later));
+    }
+
+    /** A reader or a sibling may get it before the object, and would show an empty one. */
+    @Test
+    void shouldBePassedOnWithTheFieldsOfItsObject() {
+        state.apply(Histories.merged("m", "k", object(200)));
+        List<Entry> effects = Histories.decide(state, List.of(new Op(1, "m", "k", touch(200, 300))))
+                .effects();
+        assertEquals(List.of(new Entry("m", "k", object(200).merge(touch(200, 300)))), effects);
+    }
+
+    @Test
+    void shouldBePutOffWhereAFewBytesWouldHaveMuchWritten() {
+        byte[] large = new CborWriter().text("x".repeat(100_000)).toByteArray();
+        Cell object = FieldsCell.set(Stamp.of(200, 0, "w"), Life.of(0, IDLE_MS, 200), new String[] {"a"}, large);
+        List<Op> touches = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            state.apply(Histories.merged("m", "k" + i, object));
+            touches.add(new Op(i, "m", "k" + i, touch(200, 300)));
+        }
+        Admission.Decision decision = Histories.decide(state, touches);
+        assertEquals(2, decision.effects().size());
+        assertEquals(
+                Collections.nCopies(98, ErrorCode.OVERLOADED),
+                decision.refused().getFirst().stream().map(Rejection::code).toList());
     }
 
     @Test
