@@ -8,7 +8,7 @@ import { merge } from './cell.ts';
 import { setDelta } from './delta.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
-import { orCell, valuesOf } from './or-cell.ts';
+import { identityOf, orCell, valuesOf } from './or-cell.ts';
 import { compareStamps } from './stamp.ts';
 import { encodeValue } from './value-order.ts';
 
@@ -45,6 +45,13 @@ function type(map: LiveMap<object>): Write {
 }
 
 describe('a large set', () => {
+  it('tells apart what is written alike, and keeps no number as the key of a table', () => {
+    const alike = [1e18, 10n ** 18n, String(1e18), null, 'null', undefined, true, 'true'];
+    const identities = alike.map(identityOf);
+    expect(new Set(identities).size).toBe(alike.length);
+    expect(identities.filter((it) => typeof it !== 'string')).toEqual([]);
+  });
+
   it.each([true, false])(
     'is not listed anew for each write of a turn; watched: %s',
     async (isWatched) => {

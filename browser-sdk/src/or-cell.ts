@@ -46,7 +46,7 @@ export function pruneTags(cell: OrCell, frontierMs: number): OrCell | null {
 /** The values that an application sees, each once, oldest first; frozen, and always the same list. */
 export function valuesOf(cell: OrCell): readonly Value[] {
   if (cell.view === undefined) {
-    const values: Map<unknown, Value> = new Map();
+    const values: Map<string, Value> = new Map();
     for (const { value } of cell.tags)
       if (value !== undefined) values.set(identityOf(value), value);
     cell.view = Object.freeze([...values.values()]);
@@ -59,8 +59,10 @@ const ARGUMENTS_MAX = 4_096;
 const identities: WeakMap<object, string> = new WeakMap();
 
 /** What equal values have in common, and no others. No text that is a value has a lone surrogate. */
-export function identityOf(value: Value | undefined): unknown {
-  if (typeof value !== 'object' || value === null) return value;
+export function identityOf(value: Value | undefined): string {
+  if (typeof value === 'string') return value;
+  // V8 hashes numbers without a seed, so they may be chosen to share a hash.
+  if (typeof value !== 'object' || value === null) return `\ud801${typeof value}${value}`;
   let identity = identities.get(value);
   if (identity === undefined) {
     const bytes = encodeValue(value);
