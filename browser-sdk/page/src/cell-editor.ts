@@ -25,6 +25,7 @@ export class CellEditor {
   readonly #canvas: HTMLElement;
   readonly #events: CellEditorEvents;
   #target: EditTarget | undefined;
+  #isEdited = false;
 
   constructor(canvas: HTMLElement, events: CellEditorEvents) {
     this.#canvas = canvas;
@@ -34,7 +35,10 @@ export class CellEditor {
     this.#input.autocomplete = 'off';
     this.#input.spellcheck = false;
     this.#input.addEventListener('keydown', (event) => this.#onKey(event));
-    this.#input.addEventListener('input', () => this.#input.setCustomValidity(''));
+    this.#input.addEventListener('input', () => {
+      this.#isEdited = true;
+      this.#input.setCustomValidity('');
+    });
     this.#input.addEventListener('blur', () => this.#leave());
   }
 
@@ -46,6 +50,7 @@ export class CellEditor {
   open(target: EditTarget): void {
     this.#leave();
     this.#target = target;
+    this.#isEdited = false;
     const { field, text, cell, top } = target;
     const input = this.#input;
     input.value = text;
@@ -110,13 +115,18 @@ export class CellEditor {
     this.#input.remove();
   }
 
+  /** What others have written need not be normalized, and is not to be written over by who only looks. */
+  #text(target: EditTarget): string {
+    return this.#isEdited ? normalized(target.field, this.#input.value) : target.text;
+  }
+
   #fault(target: EditTarget): string {
-    const text = normalized(target.field, this.#input.value);
+    const text = this.#text(target);
     return text === target.text ? '' : fieldFault(target.field, text);
   }
 
   #keep(target: EditTarget): void {
-    const text = normalized(target.field, this.#input.value);
+    const text = this.#text(target);
     if (text !== target.text) this.#events.changed(target.key, target.field, text);
   }
 }

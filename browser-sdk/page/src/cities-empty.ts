@@ -43,11 +43,13 @@ export class CitiesEmpty {
     find(this.#command, 'code', HTMLElement).textContent = IMPORT;
     this.#clear.addEventListener('click', clear);
     const copy = find(this.#command, 'button', HTMLElement);
-    copy.addEventListener('click', () => {
-      void navigator.clipboard.writeText(IMPORT).then(
-        () => setText(copy, 'Copied'),
-        () => getSelection()?.selectAllChildren(find(this.#command, 'code', HTMLElement)),
-      );
+    copy.addEventListener('click', async () => {
+      try {
+        await navigator.clipboard.writeText(IMPORT); // which there is none of without TLS
+        setText(copy, 'Copied');
+      } catch {
+        getSelection()?.selectAllChildren(find(this.#command, 'code', HTMLElement));
+      }
     });
   }
 

@@ -160,16 +160,25 @@ export class CitiesView {
     for (const head of this.#grid.querySelectorAll<HTMLElement>('[data-sort]')) {
       head.addEventListener('click', () => this.#sortBy(head));
     }
-    canvas.addEventListener('click', ({ target }) => {
+    // Rows are places: another city may be there by the time that the button comes up.
+    let pressed: string | undefined;
+    canvas.addEventListener('pointerdown', ({ target }) => {
+      pressed = this.#rowOf(target)?.key;
+    });
+    canvas.addEventListener('click', ({ target, detail }) => {
       if (!(target instanceof Element)) return;
       const element = target.closest('.cell');
-      const row = this.#list.slots.find((slot) => slot.element.contains(element));
-      if (element === null || row === undefined) return;
+      const row = this.#rowOf(element);
+      if (row === undefined || (detail > 0 && row.key !== pressed)) return;
       const column = COLUMNS.findIndex((name) => cellOf(row, name) === element);
       this.#cursor.column = column;
       this.#moveTo(row.position, true);
       if (COLUMNS[column] !== 'remove' || target.closest('button') !== null) this.#act();
     });
+  }
+
+  #rowOf(target: EventTarget | null): CityRow | undefined {
+    return this.#list.slots.find((slot) => target instanceof Node && slot.element.contains(target));
   }
 
   #onKey(event: KeyboardEvent): void {

@@ -18,12 +18,12 @@ export const FIELD_WORDS: { readonly [F in CityField]: string } = {
   lng: 'Longitude',
 };
 
-/** A field as text, whatever another client has put there. */
+/** A field as text, whatever another client has put there; of lists and objects none. */
 export function fieldText(value: unknown, field: string): string {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, field)) return '';
   const held: unknown = (value as { readonly [name: string]: unknown })[field];
   if (typeof held === 'string') return held;
-  return held === undefined || held === null ? '' : String(held);
+  return held === undefined || typeof held === 'object' ? '' : String(held);
 }
 
 /** What is wrong with the text for this field, in words; empty if nothing is. */

@@ -12,16 +12,25 @@ interface FetchEvent extends ExtendableEvent {
   respondWith(response: Promise<Response>): void;
 }
 
+declare const registration: ServiceWorkerRegistration;
+
 const CACHE = 'topgun-page';
 /** A network that takes a request and is silent is as good as none where the page is kept. */
 const SILENCE_MS = 3000;
+/** Another page has none: the next thing that a node serves at this address is often an application of one's own. */
+const MARK = 'data-kept-by="topgun-page"';
 const ASSET = /(?:src|href)="(\/[^"]+)"/g;
 
 /** Puts the page and what it names in the cache, and takes out what it no longer names. */
 async function keep(page: Response): Promise<void> {
   if (!page.ok) return;
-  const cache = await caches.open(CACHE);
   const html = await page.clone().text();
+  if (!html.includes(MARK)) {
+    await caches.delete(CACHE);
+    await registration.unregister();
+    return;
+  }
+  const cache = await caches.open(CACHE);
   const assets = Array.from(html.matchAll(ASSET), (match) => match[1] ?? '');
   const held = (await cache.keys()).map((request) => new URL(request.url).pathname);
   await cache.addAll(assets.filter((asset) => !held.includes(asset)));
@@ -30,11 +39,10 @@ async function keep(page: Response): Promise<void> {
 }
 
 async function answer(event: FetchEvent): Promise<Response> {
-  const cache = await caches.open(CACHE);
   if (event.request.mode !== 'navigate') {
-    return (await cache.match(event.request)) ?? fetch(event.request);
+    return (await caches.match(event.request, { cacheName: CACHE })) ?? fetch(event.request);
   }
-  const kept = await cache.match('/');
+  const kept = await caches.match('/', { cacheName: CACHE });
   const fetched = fetch(event.request).catch(() => Response.error());
   // Also what comes too late to be shown, or a slow network would show the same page for ever.
   event.waitUntil(fetched.then((page) => keep(page.clone())));

@@ -12,6 +12,8 @@ interface TodoRow {
   readonly unsynced: HTMLElement;
   readonly remove: HTMLElement;
   todo: Todo | undefined;
+  /** Since the text got the focus. Not told by comparing: a field does not give back each text as it was put in. */
+  isEdited: boolean;
 }
 
 /** The shared list of things to do, oldest first. */
@@ -55,7 +57,7 @@ export class TodosView {
     for (const [key, row] of this.#rows) {
       if (this.#map.has(key)) continue;
       const typed = row.text.value.trim();
-      if (document.activeElement === row.text && typed !== textOf(row)) {
+      if (row.isEdited) {
         const text = `The to-do you were editing was removed by somebody else. You had written: ${typed}`;
         this.#notify({ kind: 'trouble', text });
       }
@@ -90,13 +92,12 @@ export class TodosView {
 
   #show(row: TodoRow, key: string, todo: Todo): void {
     const text = fieldText(todo, 'text');
-    const typing = document.activeElement === row.text && row.text.value !== textOf(row);
     row.todo = todo;
     row.tick.checked = isDone(todo);
     row.tick.setAttribute('aria-label', `Done: ${text.slice(0, 100)}`);
     row.remove.setAttribute('aria-label', `Remove ${text.slice(0, 100)}`);
     row.element.classList.toggle('done', isDone(todo));
-    if (!typing && row.text.value !== text) row.text.value = text;
+    if (!row.isEdited && row.text.value !== text) row.text.value = text;
     if (this.#news.has(key)) flash(row.element);
   }
 
@@ -120,6 +121,10 @@ export class TodosView {
       const row = this.#rows.get(key);
       if (row !== undefined && target === row.tick) this.#update(key, { done: row.tick.checked });
     });
+    this.#list.addEventListener('input', ({ target }) => {
+      const row = this.#rows.get(keyOf(target));
+      if (row !== undefined && target === row.text) row.isEdited = true;
+    });
     this.#list.addEventListener('click', ({ target }) => {
       if (target instanceof Element && target.closest('.icon-button') !== null) {
         this.#remove(keyOf(target));
@@ -132,7 +137,7 @@ export class TodosView {
       if (row === undefined || target !== row.text || event.isComposing) return;
       if (key !== 'Enter' && key !== 'Escape') return;
       event.preventDefault();
-      if (key === 'Escape') row.text.value = textOf(row);
+      if (key === 'Escape') row.isEdited = false;
       row.text.blur();
     });
   }
@@ -140,7 +145,8 @@ export class TodosView {
   #keepText(key: string, target: EventTarget | null): void {
     const row = this.#rows.get(key);
     if (row === undefined || target !== row.text) return;
-    const text = row.text.value.trim();
+    const text = row.isEdited ? row.text.value.trim() : '';
+    row.isEdited = false;
     if (text === '' || text === textOf(row)) row.text.value = textOf(row);
     else this.#update(key, { text });
     row.text.scrollTop = 0;
@@ -158,6 +164,9 @@ export class TodosView {
     this.#own.add(key);
     const what = `The change of “${this.#nameOf(key)}”`;
     this.#writes.follow(what, this.#map.update(key, fields));
+    // One that is refused at once changes nothing, so nobody would take it back from the screen.
+    const todo = this.#map.get(key);
+    if (todo !== undefined) this.#show(this.#rowOf(key), key, todo);
   }
 
   #remove(key: string): void {
@@ -181,12 +190,17 @@ function todoRows(): () => TodoRow {
       unsynced: find(element, '.unsynced', HTMLElement),
       remove: find(element, '.icon-button', HTMLElement),
       todo: undefined,
+      isEdited: false,
     };
   };
 }
 
 function oldestFirst([keyA, a]: [string, Todo], [keyB, b]: [string, Todo]): number {
-  return (Number(a?.at) || 0) - (Number(b?.at) || 0) || (keyA < keyB ? -1 : 1);
+  return timeOf(a) - timeOf(b) || (keyA < keyB ? -1 : 1);
+}
+
+function timeOf(todo: Todo): number {
+  return typeof todo?.at === 'number' ? todo.at : 0;
 }
 
 function isDone(todo: Todo): boolean {

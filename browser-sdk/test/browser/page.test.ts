@@ -104,6 +104,48 @@ describe('two people who are online', () => {
     await a.addTodo('x'.repeat(300_000));
     await a.page.getByRole('alert').filter({ hasText: 'too large' }).waitFor();
     expect(await a.entries('todos')).toEqual(before);
+    await a.addTodo('to be made too large');
+    await expect.poll(() => a.todos()).toContain('to be made too large');
+    await a.editTodo('to be made too large', 'x'.repeat(300_000));
+    await expect.poll(() => a.todos()).toContain('to be made too large');
+  });
+
+  it('undo nothing of each other by being in a field in which they type nothing', async () => {
+    const [a, b] = [await newPerson(), await newPerson()];
+    const set = (page: GridPage, text: string): Promise<void> =>
+      page.page.evaluate((text) => {
+        window.topgun.getMap('todos').set('looked at', { text });
+        window.topgun.getMap('cities').set('looked at', { name: text, country: 'DE' });
+      }, text);
+    const fields = [
+      () => a.page.locator('#todos [data-key="looked at"] textarea'),
+      () => a.cell('looked at', 'name'),
+    ];
+    await a.page.bringToFront();
+    await a.search('Odd');
+    for (const field of fields) {
+      await set(a, ' Odd\r\ntext ');
+      await agree(a, b);
+      await field().click();
+      await set(b, 'Odd no more');
+      await agree(a, b);
+      const mended = [await a.entries('todos'), await a.entries('cities')];
+      await a.page.getByTestId('search').click();
+      expect([await a.entries('todos'), await a.entries('cities')]).toEqual(mended);
+    }
+  });
+
+  it('do not remove the city that has moved under the pointer while its button was down', async () => {
+    const [a, b] = [await newPerson(), await newPerson()];
+    const key = await a.addCity({ ...BERLIN, name: 'Slip B' });
+    await a.search('Slip');
+    await a.city(key).hover();
+    await a.city(key).getByRole('button').hover();
+    await a.page.mouse.down();
+    const other = await b.addCity({ ...BERLIN, name: 'Slip A' });
+    await a.city(other).waitFor();
+    await a.page.mouse.up();
+    expect(new Map(await a.entries('cities')).has(other)).toBe(true);
   });
 });
 
@@ -214,6 +256,22 @@ describe('the page', () => {
     expect(script.headers.get('cache-control')).toContain('immutable');
   });
 
+  it('leaves its address to an application that is served there next', async () => {
+    const { page } = await newPerson();
+    await page.evaluate(() => navigator.serviceWorker.ready);
+    const asked: string[] = [];
+    await page.context().route('**/*', (route) => {
+      asked.push(new URL(route.request().url()).pathname);
+      return route.fulfill({ contentType: 'text/html', body: '<a href="/logout">Log out</a>' });
+    });
+    await page.reload();
+    const workers = (): Promise<number> =>
+      page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length);
+    await expect.poll(workers).toBe(0);
+    expect(await page.evaluate(() => caches.keys())).toEqual([]);
+    expect(asked).not.toContain('/logout');
+  });
+
   it('can be used with the keyboard alone', async () => {
     const [a, b] = [await newPerson(), await newPerson()];
     const key = await a.addCity({ ...BERLIN, name: 'Aachen on keys' });
@@ -251,6 +309,18 @@ describe('awkward text', () => {
     '"\'`\\ \u0000 \u2028 %s {{y}}',
     'a'.repeat(10_000),
   ];
+
+  it('in no form that can be made a text keeps nothing else from being shown', async () => {
+    const a = await newPerson();
+    await a.page.evaluate(() => {
+      const odd = { toString: 0, valueOf: 0 };
+      window.topgun.getMap('todos').set('odd', { text: odd, at: [odd] });
+    });
+    await a.addTodo('behind the odd one');
+    await expect.poll(() => a.todos()).toContain('behind the odd one');
+    await a.page.locator('#todos [data-key=odd] .icon-button').click();
+    await a.synced();
+  });
 
   it('is shown as text to others, as key and as value, and survives a reload', async () => {
     const [a, b] = [await newPerson(), await newPerson()];
