@@ -37,8 +37,10 @@ final class Admission {
     private final Staleness staleness;
     private final BiFunction<String, String, Optional<Cell>> cells;
     private final Map<Address, Pending> pending = new LinkedHashMap<>();
+    /** Of small objects and of large ones, or who touches a large one would have those beside it refused. */
+    private final long[] touchedBytes = new long[2];
+
     private long mergedBytes;
-    private long touchedBytes;
 
     /**
      * An admission to a state.
@@ -263,10 +265,11 @@ final class Admission {
 
     /** Passes on all of an object: a reader or a sibling whom its touch reached first would show an empty one. */
     private Optional<Rejection> touch(Op op, Pending entry, Cell object) {
-        if (touchedBytes > TOUCHED_BYTES_MAX) {
-            return rejection(op, ErrorCode.OVERLOADED, "too many touches of large objects at once");
+        int size = entry.isLarge(op.key()) ? 1 : 0;
+        if (touchedBytes[size] > TOUCHED_BYTES_MAX) {
+            return rejection(op, ErrorCode.OVERLOADED, "too many touches at once");
         }
-        touchedBytes += Bounds.wholeBytes(op.key(), object);
+        touchedBytes[size] += Bounds.wholeBytes(op.key(), object);
         take(entry, object, object);
         return Optional.empty();
     }

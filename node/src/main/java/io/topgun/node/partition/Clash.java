@@ -60,7 +60,7 @@ public final class Clash {
         return isReplaced ? value : value.merge(ObjectValues.toValue(object));
     }
 
-    /** A touch is a base without its fields, and updates may have joined it. The sibling that has them all settles it. */
+    /** An earlier version ships a touch as a base without its fields, and updates may have joined it. The sibling that has them all settles it. */
     private static boolean mayLackFields(FieldsCell object) {
         return object.life().touchedMs() > Stamp.msOf(object.baseTime())
                 && IntStream.range(0, object.size()).allMatch(field -> object.ownStamp(field) != null);

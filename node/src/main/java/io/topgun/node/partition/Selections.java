@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.HeldFields;
@@ -73,9 +74,10 @@ public final class Selections {
             Optional<ByteBuffer> was = held.flatMap(all -> all.of(fields));
             Optional<ByteBuffer> is = holds.flatMap(all -> all.of(fields));
             boolean isSame = is.equals(was);
-            is.map(names::get)
-                    .ifPresent(name ->
-                            told.accept(new Entry(name, change.key(), isSame ? change.cell() : after.orElseThrow())));
+            is.map(names::get).ifPresent(name -> {
+                Cell cell = isSame ? news(change.cell(), before.orElseThrow()) : after.orElseThrow();
+                told.accept(new Entry(name, change.key(), cell));
+            });
             if (!isSame) {
                 // Of the merge itself: what the frontier takes at once is news to who has the entry as it was.
                 was.map(names::get).ifPresent(name -> {
@@ -84,5 +86,10 @@ public final class Selections {
                 });
             }
         });
+    }
+
+    /** A sibling's whole object may have what was written over since, as when the entry was another's. */
+    private static Cell news(Cell change, Cell before) {
+        return change instanceof FieldsCell object && object.hasBase() ? Kinds.merge(before, change) : change;
     }
 }

@@ -15,6 +15,7 @@ import io.topgun.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +83,24 @@ class TouchTest {
         assertEquals(List.of(new Entry("m", "k", object(200).merge(touch(200, 300)))), effects);
     }
 
+    /** It was made at a sibling that had not heard of the change yet. */
+    @Test
+    void shouldNotShowWhoHasGotAnEntryWhatWasChangedAsItWasHandedOver() {
+        Cell handedOver =
+                object(200).merge(FieldsCell.update(Stamp.of(250, 0, "w"), new String[] {"a"}, new byte[] {2}));
+        Cell touched = object(200).merge(touch(200, 300));
+        Cell after = handedOver.merge(touched);
+        Selections selections = new Selections();
+        selections.add(List.of("m?{\"a\":2}"));
+        List<Cell> told = new ArrayList<>();
+        selections.tell(
+                new Entry("m", "k", touched),
+                Optional.of(handedOver),
+                Optional.of(after),
+                entry -> told.add(entry.cell()));
+        assertEquals(List.of(after), told);
+    }
+
     @Test
     void shouldBePutOffWhereAFewBytesWouldHaveMuchWritten() {
         byte[] large = new CborWriter().text("x".repeat(100_000)).toByteArray();
@@ -91,8 +110,12 @@ class TouchTest {
             state.apply(Histories.merged("m", "k" + i, object));
             touches.add(new Op(i, "m", "k" + i, touch(200, 300)));
         }
+        state.apply(Histories.merged("m", "small", object(200)));
+        touches.add(new Op(100, "m", "small", touch(200, 300)));
         Admission.Decision decision = Histories.decide(state, touches);
-        assertEquals(2, decision.effects().size());
+        assertEquals(
+                List.of("k0", "k1", "small"),
+                decision.effects().stream().map(Entry::key).toList());
         assertEquals(
                 Collections.nCopies(98, ErrorCode.OVERLOADED),
                 decision.refused().getFirst().stream().map(Rejection::code).toList());
