@@ -86,6 +86,15 @@ final class Clients implements AutoCloseable {
         writing.open(nodes);
     }
 
+    /** Has each writer go to its own one of these nodes, as by itself none leaves a node that answers. */
+    void spread(List<URI> nodes) throws InterruptedException {
+        settle();
+        open(nodes);
+        for (URI node : nodes.subList(0, Math.min(nodes.size(), load.writers()))) {
+            awaitAcknowledgements(node, 1);
+        }
+    }
+
     /** Lets those come to these nodes who only read, or take locks. */
     void watch(List<URI> nodes) {
         watching.open(nodes);

@@ -176,8 +176,7 @@ final class DiskFaults {
             Tool.run("cp", "-a", node.data() + "/.", node.disk().toString());
             node.start(node.disk(), step.snapshotEvery());
             grid.awaitWhole();
-            clients.open(grid.addresses());
-            clients.awaitAcknowledgements(1);
+            clients.spread(grid.addresses());
             scaling.beginChurn(step);
             disk.fill();
             awaitTrouble(node, step);

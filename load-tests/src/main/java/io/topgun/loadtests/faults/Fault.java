@@ -117,6 +117,19 @@ public enum Fault {
         return this == WIPE || this == POWER_CUT;
     }
 
+    /** Whether one node dies, once or twice, which the clients of the others are hardly to notice. */
+    boolean isDeathOfOne() {
+        return this == KILL || this == KILL_LEADER || this == WIPE;
+    }
+
+    /** Whether nodes only come and go, so that none which runs has a reason to end. */
+    boolean leavesOthersInTouch() {
+        return switch (this) {
+            case KILL, KILL_LEADER, KILL_TWO, TERM, AWAY, ROLLING, BEHIND, SCALE, SCALE_AT_ONCE -> true;
+            default -> false;
+        };
+    }
+
     /** Whether it times nodes that start or go, so that no other may meanwhile. */
     boolean isAboutMembers() {
         return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND || this == ALONE;

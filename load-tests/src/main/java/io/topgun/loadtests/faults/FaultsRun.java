@@ -1,7 +1,6 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.loadtests.Machine;
-import io.topgun.loadtests.Status;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -12,18 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 
-/** The command {@code faults}: trials one after another, each with every fault, until the time is over and each was made once. */
+/** The command {@code faults}: trials one after another, each with every fault, until the time is over and the first one whole. */
 public final class FaultsRun {
     /** What begins so fails a run, but does not end it: the data is sound, and the other faults are still to be made. */
     static final String LATE = "late: ";
 
     private static final int FAULTS_SHOWN = 10;
-    /** A longer wait is told, and fails no run: it may be for the processors, which nodes and clients share. */
-    private static final Duration PERSISTED_WITHIN = Duration.ofSeconds(1);
-
-    private static final Duration REPLICATED_WITHIN = Duration.ofSeconds(3);
 
     private final Setup setup;
     private final PrintStream out;
@@ -88,10 +83,15 @@ public final class FaultsRun {
             return false;
         }
         long end = System.nanoTime() + time.toNanos();
-        for (long trial = 0; wrong == 0 && (trial == 0 || System.nanoTime() < end); trial++) {
+        BooleanSupplier isOver = () -> System.nanoTime() >= end;
+        for (long trial = 0; wrong == 0 && (trial == 0 || !isOver.getAsBoolean()); trial++) {
             out.println("trial " + trial);
             try {
-                run(directory.resolve("trial" + trial), setup.seed() + trial, faults, end);
+                run(
+                        directory.resolve("trial" + trial),
+                        setup.seed() + trial,
+                        faults,
+                        trial == 0 ? () -> false : isOver);
             } catch (IllegalStateException | IOException e) {
                 out.println();
                 judge(List.of("stuck: " + e));
@@ -113,11 +113,11 @@ public final class FaultsRun {
         return faults;
     }
 
-    private void run(Path directory, long trialSeed, Set<Fault> faults, long end)
+    private void run(Path directory, long trialSeed, Set<Fault> faults, BooleanSupplier isOver)
             throws IOException, InterruptedException {
         try (Trial trial = new Trial(directory, setup.nodes(), setup.load(), trialSeed)) {
             try {
-                run(trial, trialSeed, faults, end);
+                run(trial, trialSeed, faults, isOver);
             } finally {
                 writes += trial.history().writes();
                 acknowledged += trial.history().acknowledgements();
@@ -128,13 +128,12 @@ public final class FaultsRun {
         }
     }
 
-    private void run(Trial trial, long trialSeed, Set<Fault> faults, long end)
+    private void run(Trial trial, long trialSeed, Set<Fault> faults, BooleanSupplier isOver)
             throws IOException, InterruptedException {
         trial.start(setup.warmUp());
         List<Schedule.Step> steps = Schedule.shuffled(trialSeed, faults, setup.kills(), setup.nodes());
         for (Schedule.Step step : setup.hasChurn() ? Schedule.churned(steps) : steps) {
-            boolean isOver = System.nanoTime() >= end && lines.keySet().containsAll(faults);
-            if (wrong > 0 || (isOver && step.churn() != Schedule.Churn.LEAVING)) {
+            if (wrong > 0 || (isOver.getAsBoolean() && step.churn() != Schedule.Churn.LEAVING)) {
                 break;
             }
             out.print("  " + step);
@@ -184,14 +183,6 @@ public final class FaultsRun {
         out.printf(
                 "history: %,d writes, %,d acknowledgements, %,d repeated reads, %,d repairs by clients, %,d nodes downed%n",
                 writes, acknowledged, reads, repairs, downings);
-        boolean isOver = Stream.of(line(Fault.KILL), line(Fault.KILL_LEADER), line(Fault.WIPE))
-                .anyMatch(kills -> kills.persisted().compareTo(PERSISTED_WITHIN) > 0
-                        || kills.replicated().compareTo(REPLICATED_WITHIN) > 0);
-        if (isOver && setup.nodes() >= Status.REPLICAS && !setup.hasChurn()) {
-            out.printf(
-                    "over the line: behind a kill nobody is to wait longer than %d and %d ms%n",
-                    PERSISTED_WITHIN.toMillis(), REPLICATED_WITHIN.toMillis());
-        }
         Set<Fault> missing = EnumSet.copyOf(setup.faults());
         missing.removeAll(lines.keySet());
         if (!missing.isEmpty()) {

@@ -152,13 +152,18 @@ final class History {
         return refused;
     }
 
-    /** Begins to time the silence between two acknowledgements, once clients write. */
+    /** Begins to time the silence between two acknowledgements, once clients write. A wait that goes on counts whole. */
     synchronized void listen() {
         lastNanos = System.nanoTime();
         longestNanos = 0;
         listenNanos = lastNanos;
         longestWaits.clear();
-        waiting.replaceAll((client, wait) -> new Wait(wait.level(), lastNanos));
+    }
+
+    /** Leaves out how long clients have waited until now, as for nodes that were cold. */
+    synchronized void forgetWaits() {
+        long nowNanos = System.nanoTime();
+        waiting.replaceAll((client, wait) -> new Wait(wait.level(), nowNanos));
     }
 
     /** Leaves out what follows, as nobody may write. */

@@ -69,7 +69,7 @@ final class Scaling {
                 grid.add().startToBeTimed();
             }
             awaitBalance(grid.nodes().size() + " nodes", atOnce, beganNanos);
-            clients.open(grid.addresses());
+            clients.spread(grid.addresses());
         }
         for (int i = 0; i < times; i++) {
             long beganNanos = System.nanoTime();

@@ -1,6 +1,7 @@
 package io.topgun.loadtests.faults;
 
 import io.topgun.loadtests.Observation;
+import io.topgun.loadtests.Status;
 import io.topgun.protocol.Level;
 import java.io.IOException;
 import java.net.URI;
@@ -11,12 +12,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** A grid with its clients from empty disks on, and what is found wrong with it after each fault. */
 final class Trial implements AutoCloseable {
     private static final Duration HEALED_WITHIN = Duration.ofSeconds(10);
     /** Until then what a node lacks may be on its way. Not much longer: every 30 s a comparison makes up for what shipping loses. */
     private static final Duration HEALED_AT_LAST = Duration.ofSeconds(25);
+
+    private static final Duration PERSISTED_WITHIN = Duration.ofSeconds(1);
+    private static final Duration REPLICATED_WITHIN = Duration.ofSeconds(3);
 
     private static final int LOOK_EVERY_MS = 100;
     private static final int FIRST_SNAPSHOT_AFTER = 100;
@@ -29,6 +34,10 @@ final class Trial implements AutoCloseable {
     private final Checker checker;
     private final Selectors selectors = new Selectors();
     private final boolean isForgetting;
+    private Duration warmUp = Duration.ZERO;
+    /** Cold nodes that share two processors keep clients waiting without any fault, and may even be given up. */
+    private long warmAtNanos = System.nanoTime();
+
     private long healedNanos;
     /** Since then until all were seen to be equal; judging the history comes behind that, and takes longer as it grows. */
     private Duration equal = Duration.ZERO;
@@ -94,9 +103,11 @@ final class Trial implements AutoCloseable {
             grid.awaitVoters();
         }
         Thread.sleep(warmUp.toMillis()); // a time to be compiled in, not a wait for anything
+        this.warmUp = warmUp;
         if (clients.wantLocks() && warmUp.isPositive()) {
             clients.awaitLock(); // or the time that cold nodes take to found their group would be told as the fault's
         }
+        history().forgetWaits();
     }
 
     /** Makes a fault under load, heals it, and checks; then the clients go on. */
@@ -124,6 +135,7 @@ final class Trial implements AutoCloseable {
     }
 
     private Outcome make(Schedule.Step step, List<String> foundBefore) throws IOException, InterruptedException {
+        boolean isUndisturbed = isUndisturbed(step);
         history().listen();
         clients.holds().listen();
         clients.awaitAcknowledgements(step.acknowledgements());
@@ -144,12 +156,15 @@ final class Trial implements AutoCloseable {
         }
         history().hold();
         List<String> found = new ArrayList<>(foundBefore);
+        if (sinceHealed().compareTo(HEALED_WITHIN) > 0) { // whoever waits for a sibling would hide that nodes differ
+            found.add(FaultsRun.LATE + "writes came to an end after " + sinceHealed() + " only");
+        }
         found.addAll(check(areAllNew ? Checker.Stores.RESTARTED : Checker.Stores.SAME));
         if (leastLive.orElse(0) < liveMin(step)) {
             found.add("placement: " + sampler.seen());
         }
         if (step.fault() != Fault.KILL_ALL) { // those who start at once may begin apart, and give way
-            found.addAll(tooManyEnded(step, downings));
+            found.addAll(tooManyEnded(step, isUndisturbed, downings));
         }
         checkSelections(found);
         found.addAll(faults.takeFindings());
@@ -167,11 +182,6 @@ final class Trial implements AutoCloseable {
         if (!grid.isOne()) {
             figures.add(sampler.seen());
         }
-        if (!grid.isOne() && step.fault() == Fault.KILL && step.churn() == Schedule.Churn.NONE) {
-            URI killed = grid.nodes().get(step.node()).sync();
-            long others = dropped.stream().filter(node -> !node.equals(killed)).count();
-            figures.add("subscribers lost " + others + " connections to the other nodes");
-        }
         if (clients.wantLocks()) {
             figures.add("locks: %,d given, none for %d ms"
                     .formatted(
@@ -183,18 +193,52 @@ final class Trial implements AutoCloseable {
         History.Waited longest = persisted.orLonger(replicated);
         figures.add("the longest wait was %s's, from %,d ms into this step"
                 .formatted(longest.client(), longest.from().toMillis()));
+        if (step.fault().isDeathOfOne() && isUndisturbed) {
+            URI killed = grid.nodes().get(step.node()).sync();
+            found.addAll(noticed(
+                    persisted.time(),
+                    replicated.time(),
+                    dropped.stream().filter(node -> !node.equals(killed)).toList()));
+        }
+        if (areAllNew) {
+            history().forgetWaits(); // they began with the fault, and the writers were held since
+        }
+        if (step.fault() == Fault.KILL_ALL || step.fault() == Fault.ROLLING) {
+            warmAtNanos = System.nanoTime() + warmUp.toNanos();
+        }
         return new Outcome(found, history().longestSilence(), persisted.time(), replicated.time(), equal, figures);
+    }
+
+    /** Whether nothing but the fault is in the way of three nodes. Of more, one reads some partitions from the node that goes. */
+    private boolean isUndisturbed(Schedule.Step step) {
+        boolean isWarm = warmUp.isPositive() && System.nanoTime() > warmAtNanos;
+        return isWarm && step.churn() == Schedule.Churn.NONE && grid.nodes().size() == Status.REPLICAS;
+    }
+
+    /** What clients have noticed of a node's death, and must not; {@code gaps} are at the other nodes. */
+    private static List<String> noticed(Duration persisted, Duration replicated, List<URI> gaps) {
+        List<String> found = new ArrayList<>();
+        if (persisted.compareTo(PERSISTED_WITHIN) > 0 || replicated.compareTo(REPLICATED_WITHIN) > 0) {
+            found.add(FaultsRun.LATE + "clients waited " + persisted + " and " + replicated);
+        }
+        if (!gaps.isEmpty()) {
+            found.add(FaultsRun.LATE + "subscribers lost their connection or live changes " + gaps.size()
+                    + " times, at " + Set.copyOf(gaps));
+        }
+        return found;
     }
 
     /**
      * No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before.
      */
-    private List<String> tooManyEnded(Schedule.Step step, Map<Victim, Integer> downings) {
+    private List<String> tooManyEnded(Schedule.Step step, boolean isUndisturbed, Map<Victim, Integer> downings) {
         grid.nodes().forEach(node -> downings.putIfAbsent(node, 0));
         List<Victim> ended = downings.keySet().stream()
                 .filter(node -> node.downings() > downings.getOrDefault(node, 0))
                 .toList();
-        int endedMax = step.fault().mayEndNone() && step.churn() == Schedule.Churn.NONE ? 0 : downings.size() / 2;
+        boolean mayNone = (step.fault().mayEndNone() && step.churn() == Schedule.Churn.NONE)
+                || (step.fault().leavesOthersInTouch() && isUndisturbed);
+        int endedMax = mayNone ? 0 : downings.size() / 2;
         return ended.size() > endedMax ? List.of("ended: " + ended + " of " + downings.size()) : List.of();
     }
 

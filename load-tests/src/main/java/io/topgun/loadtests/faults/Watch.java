@@ -26,10 +26,12 @@ final class Watch {
     private final Peer peer;
     private final Holdings holdings;
     private final Random random;
+    private final Runnable onGap;
     private final Map<Integer, Message.Store> stores = new HashMap<>();
     private final Map<Integer, Progress> progress = new HashMap<>();
     private final Map<Observation.Slice, Repair> repairs = new HashMap<>();
     private int deltas;
+    private boolean isSynced;
     private Optional<Read> reading = Optional.empty();
     private Optional<Suspicion> suspicion = Optional.empty();
 
@@ -42,7 +44,9 @@ final class Watch {
     /** A read that brought less; sound if it was another store's, of which the node has yet to tell. */
     private record Suspicion(Read read, List<String> faults) {}
 
-    Watch(Peer peer, Holdings holdings, Random random) {
+    /** @param onGap told whenever the node lets live changes go, which have to be made up for by digests */
+    Watch(Peer peer, Holdings holdings, Random random, Runnable onGap) {
+        this.onGap = onGap;
         this.peer = peer;
         this.holdings = holdings;
         this.random = random;
@@ -80,6 +84,7 @@ final class Watch {
 
     /** In partitions of which nothing was sent, nothing changed behind the position. */
     private void onSynced() {
+        isSynced = true;
         for (Map.Entry<Integer, Position> left :
                 Map.copyOf(holdings.positions()).entrySet()) {
             for (Message.Store store : stores.values()) {
@@ -152,6 +157,9 @@ final class Watch {
 
     /** Nothing is known of what changed in a map, and mostly in the others of the partition. */
     private void letGo(Observation.Slice slice, int ref, Progress now) {
+        if (isSynced) {
+            onGap.run();
+        }
         suspicion = suspicion.filter(s -> s.read().slice().partition() != slice.partition());
         if (now.isRepairing(ref)) {
             now.unequal(slice.map());

@@ -39,7 +39,7 @@ final class Watcher implements Callable<Integer> {
         return holdings;
     }
 
-    /** Has it go back to its own node, or in the end all would be at one; gives where it has lost a connection since the last time. */
+    /** Has it go back to its own node, or in the end all would be at one; gives where it has lost a connection, or live changes, since the last time. */
     List<URI> goHome() {
         lost.set(0);
         List<URI> nodes = new ArrayList<>();
@@ -59,7 +59,7 @@ final class Watcher implements Callable<Integer> {
             URI sync = nodes.get().get((number + lost.get()) % nodes.get().size());
             try (Peer peer = new Peer(sync, "watcher" + number)) {
                 connections++;
-                watch(new Watch(peer, holdings, random), peer, sync);
+                watch(new Watch(peer, holdings, random, () -> lostAt.add(sync)), peer, sync);
             } catch (IOException e) {
                 lost.incrementAndGet();
                 Thread.sleep(random.nextInt(BACK_OFF_MS_MAX)); // the fault, as was to be expected

@@ -8,6 +8,7 @@ import io.topgun.crdt.Stamp;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -54,6 +55,14 @@ class HistoryTest {
         History.Waited longest = history.longestWait(Level.REPLICATED);
         assertEquals("first", longest.client());
         assertTrue(longest.from().compareTo(history.longestWait(Level.PERSISTED).from()) < 0);
+    }
+
+    @Test
+    void shouldCountAWaitWholeThatGoesOnFromOneStepToTheNext() {
+        history.began("writer", Level.PERSISTED);
+        Duration before = history.longestWait(Level.PERSISTED).time();
+        history.listen();
+        assertTrue(history.longestWait(Level.PERSISTED).from().plus(before).isNegative());
     }
 
     private void write(String key, Level level, History.Disk disk) {
