@@ -83,7 +83,7 @@ final class Intake extends ChannelDuplexHandler {
     /** Decoders ask for the rest of a message whatever {@code autoRead} is. */
     @Override
     public void read(ChannelHandlerContext context) {
-        if (!isWaiting()) {
+        if (!isWaiting() && context.channel().config().isAutoRead()) {
             context.read();
         }
     }

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
+import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,19 @@ class IntakeTest {
         loop.relieve();
         assertTrue(isRead());
         assertEquals(2, connection.changes);
+    }
+
+    /** Else who takes no answers could have a node keep all the pings that it sends amid a message. */
+    @Test
+    void shouldLeaveItUnreadAmidAMessageWhileTheSessionTakesNothing() {
+        channel.pipeline().addLast(new WebSocket13FrameDecoder(WebSocketFrames.decoderConfig(100)));
+        WebSocketFrames.addTo(channel.pipeline(), 100, new ChannelInboundHandlerAdapter());
+        channel.config().setAutoRead(false);
+        int before = connection.reads;
+        String fragmentAndPing = "028000000000" + "898000000000";
+        channel.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(fragmentAndPing)));
+        assertEquals(before, connection.reads);
+        channel.finishAndReleaseAll();
     }
 
     @Test
