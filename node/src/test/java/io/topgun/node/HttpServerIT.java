@@ -1,6 +1,7 @@
 package io.topgun.node;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,6 +22,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -198,7 +200,37 @@ class HttpServerIT {
     void shouldRefuseRequestsThatAreTooLong() throws Exception {
         assertRefused(414, get("/" + "x".repeat(1 << 16)));
         assertRefused(431, "GET / HTTP/1.1\r\nHost: x\r\nX: " + "x".repeat(1 << 16) + "\r\n\r\n");
+        assertRefused(431, "GET / HTTP/1.1\r\nHost: x\r\n" + "a:\r\n".repeat(1000) + "\r\n");
+        assertRefused(
+                431,
+                "POST /status HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n" + "a:\r\n".repeat(1000)
+                        + "\r\n");
         assertRefused(413, "POST /status HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000000\r\n\r\n");
+    }
+
+    private static String headOf(String path, String headers) throws IOException {
+        try (Socket socket = connect()) {
+            send(socket, "GET " + path + " HTTP/1.1\r\nHost: x\r\n" + headers + "\r\n");
+            return head(socket.getInputStream()).toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Test
+    void shouldTellCachesWhatAnAnswerDependsOnAndHowLongItIs() throws Exception {
+        String whole = headOf("/page.txt", "Accept-Encoding: gzip\r\n");
+        String part = headOf("/page.txt", "Accept-Encoding: gzip\r\nRange: bytes=0-99\r\n");
+        String kept = headOf("/page.txt", "If-None-Match: *\r\n");
+        assertAll(
+                () -> assertTrue(
+                        whole.contains("content-encoding: gzip") && whole.contains("vary: accept-encoding"), whole),
+                () -> assertTrue(part.contains(" 206 ") && !part.contains("content-encoding"), part),
+                () -> assertTrue(kept.contains(" 304 ") && !kept.contains("content-length"), kept));
+    }
+
+    @Test
+    void shouldLetNoStrangerWriteIntoTheLog() throws Exception {
+        assertTrue(headOf("/%5c%0aforged%0a", "").contains(" 404 "));
+        await().during(Duration.ofSeconds(1)).until(() -> !node.output().contains("forged"));
     }
 
     @Test
@@ -234,7 +266,7 @@ class HttpServerIT {
             send(socket, upgrade.replace("\n", "\r\n"));
             String head = head(socket.getInputStream());
             assertTrue(head.startsWith("HTTP/1.1 426"), head);
-            assertTrue(head.toLowerCase(java.util.Locale.ROOT).contains("sec-websocket-version: 13"), head);
+            assertTrue(head.toLowerCase(Locale.ROOT).contains("sec-websocket-version: 13"), head);
         }
     }
 

@@ -114,7 +114,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         long entryChars = 3L * limits.mapNameBytesMax() + 3L * limits.keyBytesMax();
         int lineChars = Math.clamp(
                 LINE_REST_CHARS + entryChars, HttpObjectDecoder.DEFAULT_MAX_INITIAL_LINE_LENGTH, LINE_CHARS_MAX);
-        return new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(lineChars));
+        return new HttpServerCodec(new HttpDecoderConfig()
+                .setMaxInitialLineLength(lineChars)
+                .setHeadersFactory(new FewHeaders())
+                .setTrailersFactory(new FewHeaders()));
     }
 
     /** Lets go what comes behind too many requests that wait; the answer to the last of these says that the connection ends. */

@@ -106,6 +106,9 @@ final class HttpMessages {
         if (!response.entity().isKnownEmpty()) {
             head.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
         }
+        if (!response.status().allowsEntity()) {
+            return finish(head, isKeptAlive); // a length would be taken for that of what the client has
+        }
         OptionalLong length = response.entity().getContentLengthOption();
         if (length.isPresent()) {
             HttpUtil.setContentLength(head, length.getAsLong());

@@ -20,6 +20,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.put;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeader;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
+import static org.apache.pekko.http.javadsl.server.Directives.withLog;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.topgun.node.access.Access;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.event.NoLogging;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -56,7 +58,8 @@ public final class HttpRoutes {
                     "default-src 'self'; connect-src 'self' ws: wss:; img-src 'self' data: blob:; media-src 'self' data: blob:;"
                             + " font-src 'self' data:; style-src 'self' 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'"),
             RawHeader.create("X-Content-Type-Options", "nosniff"),
-            RawHeader.create("Referrer-Policy", "no-referrer"));
+            RawHeader.create("Referrer-Policy", "no-referrer"),
+            RawHeader.create("Vary", "Accept-Encoding"));
 
     /** An asset has the hash of its content in its name; the page that names it must be asked for each time. */
     private static final HttpHeader IMMUTABLE =
@@ -218,6 +221,11 @@ public final class HttpRoutes {
                 REVALIDATE, () -> concat(pathSingleSlash(index), getFromDirectory(dir.toString()), within));
         // No file's name has a zero byte, and asking the file system for one fails the request.
         Route zero = extractUnmatchedPath(path -> path.contains("%00") ? complete(StatusCodes.NOT_FOUND) : reject());
-        return get(() -> respondWithHeaders(PAGE_HEADERS, () -> encodeResponse(() -> concat(zero, assets, others))));
+        // Pekko warns of an odd path in its very words, line breaks too.
+        Route files = withLog(NoLogging.getInstance(), () -> concat(zero, assets, others));
+        // A range is of the bytes as they are sent.
+        Route encoded =
+                optionalHeaderValueByName("Range", range -> range.isPresent() ? files : encodeResponse(() -> files));
+        return get(() -> respondWithHeaders(PAGE_HEADERS, () -> encoded));
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class WholeRequests extends HttpObjectAggregator {
     WholeRequests(int bodyBytesMax) {
         super(bodyBytesMax);
+        setMaxCumulationBufferComponents(2); // a chunk of one byte keeps all that was read with it
     }
 
     @Override
