@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.topgun.node.access.Access;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
@@ -45,6 +46,7 @@ final class NodeMetrics {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmGcMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
+        new UptimeMetrics().bindTo(registry);
         NodeMetrics metrics = new NodeMetrics(registry);
         metrics.gauge(
                 "topgun.clock.trusted",
@@ -121,7 +123,7 @@ final class NodeMetrics {
         for (int live = 0; live <= replicas; live++) {
             int count = live;
             Gauge.builder("topgun.partitions", directory, d -> partitions(d.view(), count, replicas))
-                    .description("Partitions with so many live replicas in the cluster, as this node sees it")
+                    .description("Partitions with so many live replicas on nodes that keep up, as this node sees it")
                     .tag("live", Integer.toString(live))
                     .register(registry);
         }
@@ -129,8 +131,7 @@ final class NodeMetrics {
 
     /** While a replica moves there may be one more than there shall be. */
     private static int partitions(ClusterView view, int live, int replicas) {
-        return ClusterView.partitions(
-                partition -> Math.min(view.count(partition, ReplicaState.LIVE::equals), replicas) == live);
+        return ClusterView.partitions(partition -> Math.min(view.keepingUp(partition), replicas) == live);
     }
 
     private void bind(RocksPersistence store) {

@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** Partitions with fewer live replicas than there can be, on nodes that stay and answer, as their disks do: who stops the next one counts on these. */
+    /** Partitions with fewer live replicas than there can be, on nodes that stay and keep up: who stops the next one counts on these. */
     List<Integer> underReplicated() {
-        return partitions(node -> node.isReachable() && !node.isLeaving() && !node.hangs(), wanted());
+        return partitions(node -> node.keepsUp() && !node.isLeaving(), wanted());
     }
 
     private List<Integer> withoutReplica() {

@@ -84,6 +84,13 @@ public record ClusterView(
         return count;
     }
 
+    /** How many replicas of a partition are live on nodes that keep up, those that leave too. */
+    public int keepingUp(int partition) {
+        return (int) nodes.stream()
+                .filter(node -> node.keepsUp() && node.replicas().of(partition) == ReplicaState.LIVE)
+                .count();
+    }
+
     /** Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has. */
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations

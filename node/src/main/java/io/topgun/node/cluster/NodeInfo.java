@@ -61,6 +61,11 @@ public record NodeInfo(
         return fault.equals(HANGS);
     }
 
+    /** Whether it answers, as its disk does, and its links carry what is written: else its replicas are live, but behind. */
+    boolean keepsUp() {
+        return isReachable && !hangs() && !fault.equals(CONGESTED);
+    }
+
     /** What its fault means and what that is, as {@code takes no writes: the disk ...}. */
     String trouble() {
         return (isFaulty() ? "takes no writes: " : "is avoided: ") + fault;

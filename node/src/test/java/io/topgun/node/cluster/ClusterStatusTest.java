@@ -44,6 +44,9 @@ class ClusterStatusTest {
         assertTrue(status(2, first, node(2, true, ALL_LIVE).leaving()).inWords().endsWith(few));
         NodeInfo hanging = node(2, true, ALL_LIVE).fault(NodeInfo.HANGS);
         assertTrue(status(2, first, hanging).inWords().endsWith(few));
+        NodeInfo behind = node(2, true, ALL_LIVE).fault(NodeInfo.CONGESTED);
+        assertTrue(status(2, first, behind).inWords().endsWith(few));
+        assertEquals(1, status(2, first, hanging).view().keepingUp(0), "nor does the metric");
     }
 
     @Test
