@@ -9,7 +9,10 @@ const TOLD_WITHIN_MS = 10_000;
 
 interface Taken {
   readonly cell: Cell;
+  /** Without the first write, which goes in its time: or who writes on would be shown for good what others have removed. */
+  readonly later: Cell | undefined;
   readonly partition: number;
+  /** Of the last write. */
   readonly atMs: number;
 }
 
@@ -39,21 +42,27 @@ export class Untold {
   }
 
   add(key: string, cell: Cell, nowMs: number): void {
+    const before = this.#cells.get(key);
     this.#cells.set(key, {
-      cell: join(this.get(key), cell),
+      cell: join(before?.cell, cell),
+      later: before && join(before.later, cell),
       partition: partitionOf(key),
       atMs: nowMs,
     });
-    this.#ends.set(key, nowMs + TOLD_WITHIN_MS, nowMs);
+    if (!before) this.#ends.set(key, nowMs + TOLD_WITHIN_MS, nowMs);
   }
 
-  /** The keys of which the server has had the time to tell, which are forgotten; none while it is away. */
+  /** The keys of which the server has had the time to tell, of which something is forgotten; none while it is away. */
   take(nowMs: number, isAway: boolean, lags: boolean): string[] {
     return this.#ends.take(nowMs).filter((key) => {
-      const { atMs } = this.#cells.get(key) as Taken;
+      const taken = this.#cells.get(key) as Taken;
+      const { later, atMs } = taken;
       const stays = isAway || (lags && nowMs <= atMs + LAG_MS_MAX);
-      this.#ends.set(key, stays ? nowMs + TOLD_WITHIN_MS : 0, nowMs);
-      return !stays && this.#cells.delete(key);
+      const isOver = !stays && (!later || atMs + TOLD_WITHIN_MS <= nowMs);
+      this.#ends.set(key, isOver ? 0 : (stays ? nowMs : atMs) + TOLD_WITHIN_MS, nowMs);
+      if (isOver) this.#cells.delete(key);
+      else if (later && !stays) this.#cells.set(key, { ...taken, cell: later, later: undefined });
+      return !stays;
     });
   }
 }
