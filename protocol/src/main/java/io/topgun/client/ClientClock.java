@@ -72,21 +72,17 @@ final class ClientClock {
         observe(newestTime(cell));
     }
 
-    /** Exact where that is cheap: what goes to the end of each ms that it sees would soon be ahead of time. */
+    /** Not of a touch, which nothing has to outdo, and which a client with a wrong clock puts as far ahead as a server lets it. */
     private static long newestTime(Cell cell) {
         return switch (cell) {
-            case ValueCell value -> atLeast(cell.newestMs(), value.time());
-            case FieldsCell fields -> atLeast(cell.newestMs(), newestTime(fields));
+            case ValueCell value -> value.time();
+            case FieldsCell fields -> newestTime(fields);
             case OrCell set -> set.tags().getLast().time(); // removals name nothing
             case CounterCell counter -> {
                 Shares shares = counter.shares();
                 yield shares.size() == 0 ? 0 : shares.time(shares.size() - 1);
             }
         };
-    }
-
-    private static long atLeast(long ms, long time) {
-        return Stamp.msOf(time) >= ms ? time : Stamp.time(ms, Stamp.COUNTER_MAX);
     }
 
     private static long newestTime(FieldsCell fields) {
