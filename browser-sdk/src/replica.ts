@@ -1,10 +1,10 @@
 import type { ChangeBatch, MapStatus, Unsubscribe } from './api.ts';
-import { type Cell, isSame, isSameView, isVisible, lifeOf, merge, prune, viewOf } from './cell.ts';
+import { type Cell, isSame, isSameView, isVisible, lifeOf, prune, viewOf } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
 import { Deferred } from './deferred.ts';
 import type { TopGunError } from './error.ts';
 import { Expiries } from './expiries.ts';
-import { join, overlay } from './join.ts';
+import { join, overlay, touchesNothing } from './join.ts';
 import { endMsOf } from './life.ts';
 import { Listeners } from './listeners.ts';
 import { MAP_KINDS, type MapKind } from './map-kind.ts';
@@ -151,8 +151,9 @@ export class Replica {
     if (!this.lift(key, delta) && !isConfirmed) return;
     const partition = partitionOf(key);
     const before = this.#cellIn(partition, key);
-    if (isConfirmed && this.part) this.#take(key, delta.cell);
-    else if (isConfirmed) this.#mergeConfirmed(partition, key, delta.cell, false);
+    const isKept = isConfirmed && !touchesNothing(before, delta.cell);
+    if (isKept && this.part) this.#take(key, delta.cell);
+    else if (isKept) this.#mergeConfirmed(partition, key, delta.cell, false);
     // What is merged already holds a confirmed write, on whichever side of it the others are.
     const isMerged = isConfirmed && this.#pending.has(key) && before?.kind === delta.cell.kind;
     if (!isMerged) this.#overlay(partition, key);
@@ -168,8 +169,7 @@ export class Replica {
 
   /** Lays what is pending over what another replica of the map has, which is loaded now. */
   rebase({ slices }: Replica): void {
-    if (!this.part) return;
-    for (const key of this.#merged.keys())
+    for (const key of this.part ? this.#merged.keys() : [])
       if (slices[partitionOf(key)]?.cells.get(key)) this.refresh(key);
   }
 
@@ -351,7 +351,7 @@ export class Replica {
 
   /** The same where one cell has come to all that is merged already. */
   #showWith(key: string, before: Cell, cell: Cell): boolean {
-    const after = merge(before, cell);
+    const after = overlay(before, cell);
     this.#merged.set(key, after);
     return this.#count(key, before, after);
   }

@@ -20,6 +20,8 @@ export interface StoredOp extends OpName {
   readonly by?: number;
   /** The server has it, and no stored slice: it is not to be sent, but to be merged once its map is opened. */
   readonly isDone?: boolean;
+  /** A touch that nobody asked for, as an entry was read. */
+  readonly isQuiet?: boolean;
 }
 
 /** Where a partition of a map stands in a replica's log. */

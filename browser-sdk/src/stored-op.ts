@@ -20,13 +20,22 @@ export async function append(store: Store, ops: readonly StoredOp[]): Promise<Lo
 }
 
 export function storedOf(op: PendingOp): StoredOp {
-  const { name, map, key, bytes, at, by, isDone } = op;
-  return { ...name, map, key, cell: bytes, at, ...(by !== 0 && { by }), ...(isDone && { isDone }) };
+  const { name, map, key, bytes, at, by, isDone, isQuiet } = op;
+  return {
+    ...name,
+    map,
+    key,
+    cell: bytes,
+    at,
+    ...(by !== 0 && { by }),
+    ...(isDone && { isDone }),
+    ...(isQuiet && { isQuiet }),
+  };
 }
 
 /** An operation of an earlier page or another tab under an id of this one, or why it cannot be read. */
 export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
-  const { writer, map, key, at, by = 0, isDone = false } = stored;
+  const { writer, map, key, at, by = 0, isDone = false, isQuiet = false } = stored;
   try {
     const [, cell] = decodeCanonical(new CborReader(stored.cell, KEPT_LIMITS));
     const server: Deferred<ServerResult> = new Deferred();
@@ -46,7 +55,7 @@ export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
       attempts: 0,
       isDone,
       isAdopted: true,
-      isQuiet: false,
+      isQuiet,
       server: server.promise,
       settleLocal: ignore,
       settleServer: server.resolve,

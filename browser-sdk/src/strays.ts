@@ -1,5 +1,5 @@
 import type { Cell } from './cell.ts';
-import { join } from './join.ts';
+import { join, touchesNothing } from './join.ts';
 import type { PendingOp } from './outbox.ts';
 import { partitionOf } from './partition.ts';
 import type { Replica } from './replica.ts';
@@ -57,7 +57,10 @@ export class Strays {
   /** Each entry once: that costs as much as lies over it. */
   #join(ops: readonly PendingOp[], replicas: readonly Replica[]): void {
     const cells = new Map<string, Cell>();
-    for (const { key, cell } of ops) cells.set(key, join(cells.get(key), cell));
+    for (const { key, cell } of ops) {
+      // The server has a touch, and sends it with its object.
+      if (!touchesNothing(cells.get(key), cell)) cells.set(key, join(cells.get(key), cell));
+    }
     for (const [key, cell] of cells) {
       for (const replica of replicas) {
         if (!replica.slices[partitionOf(key)]?.isCaughtUp) replica.take(key, cell);

@@ -157,6 +157,18 @@ public final class FieldsCell implements Cell {
         return size() == 0 && hasBase() && life().touchedMs() > Stamp.msOf(baseTime());
     }
 
+    /**
+     * Whether a delta touches an object that is not there, or an earlier one is. It would leave an empty object in the place of what is
+     * there, for good if the write that it touches is lost, as behind a restore.
+     */
+    public static boolean touchesNothing(Cell delta, @Nullable Cell state) {
+        return delta instanceof FieldsCell touch
+                && touch.isTouch()
+                && !(state instanceof FieldsCell object
+                        && object.hasBase()
+                        && Stamp.compare(touch.time, touch.baseWriter(), object.time, object.baseWriter()) <= 0);
+    }
+
     /** Stamp of a field; null where it is the base's. */
     public @Nullable Stamp ownStamp(int field) {
         return stamps == null ? null : stamps[field];

@@ -3,6 +3,7 @@ package io.topgun.client;
 import io.topgun.client.Replica.Delta;
 import io.topgun.client.repair.Slice;
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.ErrorCode;
@@ -53,12 +54,14 @@ final class OpenMap {
     /** One more replica, under the name of the map or of a selection of it. It shows what is written already. */
     Replica open(String replicaName, ClientClock clock, Turns turns) {
         Replica replica = new Replica(replicaName, this, clock, turns);
-        replicas.stream().findFirst().ifPresent(other -> other.forEachWrite(replica::lay));
+        replicas.stream()
+                .findFirst()
+                .ifPresent(other -> other.forEachWrite((key, write) -> lay(replica, key, write, known(key))));
         replicas.add(replica);
         return replica;
     }
 
-    /** Whether it has more than one replica, each of which has all that is written. */
+    /** Whether it has more than one replica, each of which has all that is written but for touches. */
     boolean hasSeveral() {
         return replicas.size() > 1;
     }
@@ -77,7 +80,24 @@ final class OpenMap {
     void lay(String key, Delta write) {
         barred = Optional.empty();
         Optional<Cell> known = replicas.stream().anyMatch(Replica::isSelection) ? known(key) : Optional.empty();
-        replicas.forEach(replica -> replica.lay(key, write, known));
+        replicas.forEach(replica -> lay(replica, key, write, known));
+    }
+
+    private static void lay(Replica replica, String key, Delta write, Optional<Cell> known) {
+        if (!touchesNothing(replica, key, write, known)) {
+            replica.lay(key, write, known);
+        }
+    }
+
+    /** An object may be read by one replica before another has it, which would show its touch as an empty one. */
+    private static boolean touchesNothing(Replica replica, String key, Delta write, Optional<Cell> known) {
+        return write.cell() instanceof FieldsCell touch
+                && touch.isTouch()
+                && FieldsCell.touchesNothing(
+                        touch,
+                        replica.cell(key)
+                                .or(() -> known.filter(cell -> replica.isSelection()))
+                                .orElse(null));
     }
 
     /** Takes a write back, which is shown until the key is refreshed. */
@@ -103,7 +123,14 @@ final class OpenMap {
                         known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta));
             }
         }
-        replicas.forEach(replica -> replica.confirm(key, write));
+        for (Replica replica : replicas) {
+            if (touchesNothing(replica, key, write, Optional.empty())) {
+                replica.lift(key, write);
+                replica.refresh(key);
+            } else {
+                replica.confirm(key, write);
+            }
+        }
     }
 
     /**

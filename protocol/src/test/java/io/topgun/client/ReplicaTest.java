@@ -140,6 +140,25 @@ class ReplicaTest {
         assertEquals(Set.of(KEY), replica.takeChanged());
     }
 
+    /** As where it was read through a selection. */
+    @Test
+    void shouldShowNoEmptyObjectForAnOwnTouchOfOneThatItLacks() {
+        Cell idle = FieldsCell.set(Stamp.of(900, 0, "w"), Life.of(0, 500, 900), new String[] {"f"}, VALUE);
+        Pending touch = new Pending(EntryCodec.touch(idle, nowMs));
+        replica.map().lay(KEY, touch);
+        assertEquals(Optional.empty(), replica.cell(KEY));
+        replica.map().confirm(KEY, touch);
+        assertEquals(Optional.empty(), replica.cell(KEY));
+    }
+
+    @Test
+    void shouldNotSetItsClockByATouch() {
+        ClientClock clock = new ClientClock(() -> nowMs, () -> 0, "me");
+        Cell idle = FieldsCell.set(Stamp.of(900, 0, "w"), Life.of(0, 500, 900), new String[] {"f"}, VALUE);
+        clock.observe(EntryCodec.touch(idle, nowMs + 50_000));
+        assertEquals(nowMs, clock.next().ms());
+    }
+
     @Test
     void shouldTellOfARemovalOnceAndNotWhenItsTombstoneGoes() {
         Slice slice = replica.slice(Partitions.of(KEY));

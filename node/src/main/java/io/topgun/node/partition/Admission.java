@@ -246,7 +246,7 @@ final class Admission {
         if (isFull && !Bounds.isRemoval(state, op.delta(), joined)) {
             return rejection(op, ErrorCode.NOT_PERSISTED, "the nodes have no memory left for more than removals");
         }
-        if (Staleness.touchesNothing(op.delta(), state)) { // behind that: its object may wait for memory
+        if (FieldsCell.touchesNothing(op.delta(), state)) { // behind that: its object may wait for memory
             return rejection(op, ErrorCode.STALE, "the object that is touched is not there");
         }
         Optional<ErrorCode> outgrown = state == null ? Optional.empty() : Bounds.outgrown(state, joined, limits);

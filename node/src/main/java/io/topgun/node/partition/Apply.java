@@ -56,7 +56,7 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
         for (Apply apply : batch) {
             boolean mayBeStale = apply.ops().stream()
                     .map(Op::delta)
-                    .anyMatch(delta -> staleness.isStale(delta, null) || Staleness.touchesNothing(delta, null));
+                    .anyMatch(delta -> staleness.isStale(delta, null) || FieldsCell.touchesNothing(delta, null));
             if (mayBeStale || !apply.rows().isEmpty()) {
                 apply.refuse(ErrorCode.NOT_PERSISTED, "the replica is not live yet");
             } else {

@@ -64,18 +64,6 @@ public final class Staleness {
         return false;
     }
 
-    /**
-     * Whether a delta touches an object that is not there, or an earlier one is. A touch is a base without its fields: it would leave an
-     * empty object in the place of what is there, for good if the write that it touches is lost, as behind a restore.
-     */
-    static boolean touchesNothing(Cell delta, @Nullable Cell current) {
-        return delta instanceof FieldsCell touch
-                && touch.isTouch()
-                && !(current instanceof FieldsCell object
-                        && object.hasBase()
-                        && compareToBase(touch.baseTime(), touch.baseWriter(), object) <= 0);
-    }
-
     private static int compareToBase(long time, String writer, FieldsCell cell) {
         return Stamp.compare(time, writer, cell.baseTime(), cell.baseWriter());
     }

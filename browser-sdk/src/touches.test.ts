@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest';
+import { connect, peer } from '../test/support/clients.ts';
+import { until } from '../test/support/until.ts';
+import type { RejectedWrite } from './api.ts';
+import { type Cell, lifeOf } from './cell.ts';
+import { setDelta, touchDelta, updateDelta } from './delta.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
+import { MemoryStore } from './memory-store.ts';
+import { partitionOf } from './partition.ts';
+import { Replica } from './replica.ts';
+
+const HOUR = 3_600_000;
+const MILK = { list: 'todo', text: 'milk' };
+const PARTITION = partitionOf('a');
+
+const stampAt = (ms: number) => ({ ms, counter: 0, writer: 'me' });
+const set = (ms: number, card: object): Cell =>
+  setDelta(card, stampAt(ms), { expiresMs: 0, idleMs: HOUR, touchedMs: ms }, DEFAULT_LIMITS);
+
+describe('an own touch of an object that a replica lacks', () => {
+  const touch = { cell: touchDelta(set(2, MILK), 40) as Cell };
+  const open = (): Replica =>
+    new Replica(
+      'cards',
+      'map',
+      () => 50,
+      () => {},
+    );
+
+  it('shows nothing, and counts once the object has come', () => {
+    const replica = open();
+    replica.addPending('a', touch);
+    expect([replica.get('a'), replica.size]).toEqual([undefined, 0]);
+    replica.confirm(PARTITION, 'a', set(2, MILK));
+    expect([replica.get('a'), replica.size]).toEqual([MILK, 1]);
+    expect(lifeOf(replica.cell('a') as Cell).touchedMs).toBe(40);
+  });
+
+  it('does not empty an earlier one, nor when the server has taken it', () => {
+    const replica = open();
+    replica.confirm(PARTITION, 'a', set(1, { text: 'earlier' }));
+    replica.addPending('a', touch);
+    expect(replica.get('a')).toEqual({ text: 'earlier' });
+    replica.removePending('a', touch, true);
+    expect(replica.get('a')).toEqual({ text: 'earlier' });
+  });
+});
+
+it('a touch that an earlier page made by reading is no write of which anybody is told', async () => {
+  let nowMs = Date.now();
+  const options = { storage: new MemoryStore(), now: () => nowMs };
+  const earlier = connect(options);
+  await earlier.getMap('cards').set('a', MILK, { maxIdleMs: 40_000 }).server;
+  earlier.connection.pause();
+  nowMs += 12_000;
+  earlier.getMap('cards').get('a');
+  await earlier.close();
+
+  peer.script = (it) => (it.type === 'OPS' ? [peer.refuse(it, 'FORBIDDEN')] : null);
+  const later = connect(options);
+  const refused: RejectedWrite[] = [];
+  later.outbox.onRejected((write) => refused.push(write));
+  await until('the touch is refused', () => peer.operations.length > 1 && later.outbox.size === 0);
+  expect(refused).toEqual([]);
+});
+
+it('a selection lets go of an entry that is gone though this client goes on writing to it', () => {
+  let nowMs = 1;
+  const replica = new Replica(
+    'cards?{"list":"todo"}',
+    'map',
+    () => nowMs,
+    () => {},
+  );
+  replica.setStatus('synced');
+  replica.take('a', set(nowMs, MILK));
+  const shown = Array.from({ length: 4 }, () => {
+    nowMs += 4_000;
+    replica.take('a', updateDelta({ text: 'typed' }, stampAt(nowMs), DEFAULT_LIMITS));
+    replica.expire();
+    return replica.get('a') !== undefined;
+  });
+  expect(shown).toEqual([true, true, false, false]);
+});
+
+it('a selection shows each write for as long as the server may take to tell of it', () => {
+  let nowMs = 1;
+  const replica = new Replica(
+    'cards?{"list":"todo"}',
+    'map',
+    () => nowMs,
+    () => {},
+  );
+  replica.setStatus('synced');
+  replica.take('a', set(nowMs, { ...MILK, text: 'first' }));
+  nowMs = 9_000;
+  replica.take('a', set(nowMs, MILK));
+  const shown = [11_000, 18_000, 30_000].map((ms) => {
+    nowMs = ms;
+    replica.expire();
+    return replica.get('a');
+  });
+  expect(shown).toEqual([MILK, MILK, undefined]);
+});
