@@ -4,9 +4,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -228,8 +230,36 @@ class HttpServerIT {
     }
 
     @Test
+    void shouldCompressAFileAsItIsNow() throws Exception {
+        for (String text : List.of("the first", "and a later one")) {
+            Files.writeString(dir.resolve("page/changing.txt"), text);
+            try (Socket socket = connect()) {
+                send(socket, "GET /changing.txt HTTP/1.1\r\nHost: x\r\nAccept-Encoding: br, gzip\r\n\r\n");
+                byte[] body = body(head(socket.getInputStream()), socket.getInputStream());
+                assertEquals(
+                        text,
+                        new String(
+                                new GZIPInputStream(new ByteArrayInputStream(body)).readAllBytes(),
+                                StandardCharsets.UTF_8));
+            }
+        }
+        assertFalse(headOf("/page.txt", "Accept-Encoding: gzip;q=0\r\n").contains("content-encoding"));
+    }
+
+    @Test
+    void shouldServeNothingThatALinkLeadsToOutsideThePage() throws Exception {
+        Path secret = Files.writeString(dir.resolve("secret.txt"), "the secret");
+        Files.createSymbolicLink(dir.resolve("page/link.txt"), secret);
+        for (String path :
+                List.of("/link.txt", "/..%2Fsecret.txt", "/" + secret.toString().replace("/", "%2F"))) {
+            assertTrue(headOf(path, "").contains(" 404 "), path);
+        }
+    }
+
+    @Test
     void shouldLetNoStrangerWriteIntoTheLog() throws Exception {
         assertTrue(headOf("/%5c%0aforged%0a", "").contains(" 404 "));
+        assertTrue(headOf("/" + "a".repeat(256) + "/x", "").contains(" 404 "), "too long for the name of a file");
         await().during(Duration.ofSeconds(1)).until(() -> !node.output().contains("forged"));
     }
 
@@ -368,11 +398,12 @@ class HttpServerIT {
     @Test
     void shouldEndABodyOfUnknownLengthByClosingForOnesThatKnowNoChunks() throws Exception {
         try (Socket socket = connect()) {
-            send(socket, "GET /page.txt HTTP/1.0\r\nConnection: keep-alive\r\nAccept-Encoding: gzip\r\n\r\n");
+            send(socket, "GET /page.txt HTTP/1.0\r\nConnection: keep-alive\r\nRange: bytes=0-5,6000-6005\r\n\r\n");
             InputStream in = socket.getInputStream();
             String head = head(in);
-            assertTrue(head.startsWith("HTTP/1.1 200"), head);
-            assertArrayEquals(PAGE, new GZIPInputStream(in).readAllBytes());
+            assertTrue(head.startsWith("HTTP/1.1 206") && !LENGTH.matcher(head).find(), head);
+            String parts = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(parts.startsWith("--") && parts.endsWith("--"), parts);
         }
     }
 

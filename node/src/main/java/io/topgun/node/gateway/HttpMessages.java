@@ -16,15 +16,19 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
 import org.apache.pekko.util.ByteString;
 
@@ -32,6 +36,16 @@ import org.apache.pekko.util.ByteString;
 final class HttpMessages {
     /** Makes an address of a path: routes look at the path only. */
     private static final String AUTHORITY = "http://node";
+
+    /** The headers that routes want parsed, the first line of each: a wrong line takes the parser 70 microseconds. */
+    private static final Set<String> PARSED = Set.of(
+            "accept-encoding",
+            "range",
+            "if-range",
+            "if-match",
+            "if-none-match",
+            "if-modified-since",
+            "if-unmodified-since");
 
     private HttpMessages() {}
 
@@ -83,8 +97,13 @@ final class HttpMessages {
     /** A request without its body: no route takes one. HEAD is answered as GET, of whose answer the body is left out. */
     static HttpRequest request(FullHttpRequest request) {
         List<HttpHeader> headers = new ArrayList<>();
+        Set<String> unparsed = new HashSet<>(PARSED);
         for (Map.Entry<String, String> header : request.headers()) {
-            headers.add(HttpHeader.parse(header.getKey(), header.getValue()));
+            boolean isParsed = unparsed.remove(header.getKey().toLowerCase(Locale.ROOT));
+            headers.add(
+                    isParsed
+                            ? HttpHeader.parse(header.getKey(), header.getValue())
+                            : RawHeader.create(header.getKey(), header.getValue()));
         }
         return HttpRequest.create(AUTHORITY + request.uri())
                 .withMethod(

@@ -3,24 +3,15 @@ package io.topgun.node.gateway;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.delete;
-import static org.apache.pekko.http.javadsl.server.Directives.encodeResponse;
-import static org.apache.pekko.http.javadsl.server.Directives.extractUnmatchedPath;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
-import static org.apache.pekko.http.javadsl.server.Directives.getFromDirectory;
-import static org.apache.pekko.http.javadsl.server.Directives.getFromFile;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.optionalHeaderValueByName;
 import static org.apache.pekko.http.javadsl.server.Directives.parameter;
 import static org.apache.pekko.http.javadsl.server.Directives.parameterOptional;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
-import static org.apache.pekko.http.javadsl.server.Directives.pathSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.post;
 import static org.apache.pekko.http.javadsl.server.Directives.put;
-import static org.apache.pekko.http.javadsl.server.Directives.reject;
-import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeader;
-import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
-import static org.apache.pekko.http.javadsl.server.Directives.withLog;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.topgun.node.access.Access;
@@ -29,44 +20,21 @@ import io.topgun.node.cluster.ClusterStatus;
 import io.topgun.node.locks.Locks;
 import io.topgun.protocol.BlockCodec;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.event.NoLogging;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** What the node answers to plain HTTP: page, health, metrics, status, backups, locks. */
 public final class HttpRoutes {
-    /**
-     * The page runs nothing from elsewhere, nor what it shows. It syncs with any node of the cluster; bundlers inline small images and fonts,
-     * and a page shows pictures and plays recordings that it has in a map by their blobs.
-     */
-    private static final List<HttpHeader> PAGE_HEADERS = List.of(
-            RawHeader.create(
-                    "Content-Security-Policy",
-                    "default-src 'self'; connect-src 'self' ws: wss:; img-src 'self' data: blob:; media-src 'self' data: blob:;"
-                            + " font-src 'self' data:; style-src 'self' 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'"),
-            RawHeader.create("X-Content-Type-Options", "nosniff"),
-            RawHeader.create("Referrer-Policy", "no-referrer"),
-            RawHeader.create("Vary", "Accept-Encoding"));
-
-    /** An asset has the hash of its content in its name; the page that names it must be asked for each time. */
-    private static final HttpHeader IMMUTABLE =
-            RawHeader.create("Cache-Control", "public, max-age=31536000, immutable");
-
-    private static final HttpHeader REVALIDATE = RawHeader.create("Cache-Control", "no-cache");
-
     private final Ports ports;
     private final Optional<Path> pageDir;
     private final Access access;
@@ -128,7 +96,7 @@ public final class HttpRoutes {
                                 () -> notForPages(() -> onSuccess(ports.backup().get(), HttpRoutes::answer))))),
                 path("entry", () -> post(() -> authorized(() -> notForPages(this::entry)))),
                 pathPrefix("locks", () -> concat(put(this::locks), delete(this::locks))));
-        return pageDir.map(dir -> concat(fixed, page(dir))).orElse(fixed);
+        return pageDir.map(dir -> concat(fixed, new Page(dir).route())).orElse(fixed);
     }
 
     /** What strangers need not know wants a token, or where there are none a name of this machine: a page of theirs has another one. */
@@ -204,28 +172,5 @@ public final class HttpRoutes {
     private Route ready() {
         Optional<String> why = ports.whyNotReady().get();
         return why.isPresent() ? complete(StatusCodes.SERVICE_UNAVAILABLE, why.get() + "\n") : complete("ready\n");
-    }
-
-    private Route page(Path dir) {
-        Route assets = pathPrefix(
-                "assets",
-                () -> respondWithHeader(
-                        IMMUTABLE, () -> getFromDirectory(dir.resolve("assets").toString())));
-        Supplier<Route> index = () -> getFromFile(dir.resolve("index.html").toString());
-        // An address within the page, as /lists/5, is the page's to understand; who does not navigate is told that
-        // there is nothing.
-        Route within = optionalHeaderValueByName(
-                "Accept",
-                accept -> accept.filter(types -> types.contains("text/html")).isPresent() ? index.get() : reject());
-        Route others = respondWithHeader(
-                REVALIDATE, () -> concat(pathSingleSlash(index), getFromDirectory(dir.toString()), within));
-        // No file's name has a zero byte, and asking the file system for one fails the request.
-        Route zero = extractUnmatchedPath(path -> path.contains("%00") ? complete(StatusCodes.NOT_FOUND) : reject());
-        // Pekko warns of an odd path in its very words, line breaks too.
-        Route files = withLog(NoLogging.getInstance(), () -> concat(zero, assets, others));
-        // A range is of the bytes as they are sent.
-        Route encoded =
-                optionalHeaderValueByName("Range", range -> range.isPresent() ? files : encodeResponse(() -> files));
-        return get(() -> respondWithHeaders(PAGE_HEADERS, () -> encoded));
     }
 }

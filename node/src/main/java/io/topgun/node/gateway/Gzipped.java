@@ -1,0 +1,89 @@
+package io.topgun.node.gateway;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import java.util.zip.GZIPOutputStream;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
+import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
+import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Files as they are compressed, once for all who ask. A compressor for each answer takes 256 KiB beside the heap for as long as a stranger
+ * does not read, and until a collection if he leaves.
+ */
+final class Gzipped {
+    private static final int FILE_BYTES_MAX = 16 << 20;
+    /** So much is copied for a socket at a time. */
+    private static final int PIECE_BYTES = 16 << 10;
+
+    private final Map<Path, SoftReference<Kept>> kept = new HashMap<>();
+
+    private record Kept(FileTime modified, long fileBytes, ByteString bytes) {}
+
+    /** The answer that has a whole file, compressed if that is wanted and worth it; any other as it is. */
+    HttpResponse of(HttpRequest request, Path file, HttpResponse plain) {
+        ContentType type = plain.entity().getContentType();
+        long length = plain.entity().getContentLengthOption().orElse(Long.MAX_VALUE);
+        if (!plain.status().equals(StatusCodes.OK)
+                || !type.mediaType().isCompressible()
+                || length > FILE_BYTES_MAX
+                || !isAccepted(request)) {
+            return plain;
+        }
+        ByteString bytes = bytes(file, length);
+        Source<ByteString, ?> pieces =
+                Source.fromIterator(() -> CollectionConverters.asJava(bytes.grouped(PIECE_BYTES)));
+        return plain.withEntity(HttpEntities.create(type, bytes.size(), pieces))
+                .addHeader(ContentEncoding.create(HttpEncodings.GZIP));
+    }
+
+    private static boolean isAccepted(HttpRequest request) {
+        return request.getHeader(AcceptEncoding.class).stream()
+                .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
+                .filter(range -> range.matches(HttpEncodings.GZIP))
+                .findFirst()
+                .filter(range -> range.qValue() > 0)
+                .isPresent();
+    }
+
+    private synchronized ByteString bytes(Path file, long length) {
+        try {
+            FileTime modified = Files.getLastModifiedTime(file);
+            Kept known =
+                    Optional.ofNullable(kept.get(file)).map(SoftReference::get).orElse(null);
+            if (known == null || !known.modified().equals(modified) || known.fileBytes() != length) {
+                known = new Kept(modified, length, compress(file));
+                kept.put(file, new SoftReference<>(known));
+            }
+            return known.bytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static ByteString compress(Path file) throws IOException {
+        ByteStringBuilder bytes = ByteString.createBuilder();
+        try (OutputStream out = new GZIPOutputStream(bytes.asOutputStream())) {
+            Files.copy(file, out);
+        }
+        return bytes.result().compact();
+    }
+}

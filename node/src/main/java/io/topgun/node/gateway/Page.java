@@ -1,0 +1,87 @@
+package io.topgun.node.gateway;
+
+import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.getFromFile;
+import static org.apache.pekko.http.javadsl.server.Directives.mapResponse;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
+import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeader;
+import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** The files of a directory, for everybody. */
+final class Page {
+    /**
+     * The page runs nothing from elsewhere, nor what it shows. It syncs with any node of the cluster; bundlers inline small images and fonts,
+     * and a page shows pictures and plays recordings that it has in a map by their blobs.
+     */
+    private static final List<HttpHeader> PAGE_HEADERS = List.of(
+            RawHeader.create(
+                    "Content-Security-Policy",
+                    "default-src 'self'; connect-src 'self' ws: wss:; img-src 'self' data: blob:; media-src 'self' data: blob:;"
+                            + " font-src 'self' data:; style-src 'self' 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'"),
+            RawHeader.create("X-Content-Type-Options", "nosniff"),
+            RawHeader.create("Referrer-Policy", "no-referrer"),
+            RawHeader.create("Vary", "Accept-Encoding"));
+
+    /** An asset has the hash of its content in its name; the page that names it must be asked for each time. */
+    private static final HttpHeader IMMUTABLE =
+            RawHeader.create("Cache-Control", "public, max-age=31536000, immutable");
+
+    private static final HttpHeader REVALIDATE = RawHeader.create("Cache-Control", "no-cache");
+
+    private final Path dir;
+    private final Gzipped gzipped = new Gzipped();
+
+    Page(Path dir) {
+        this.dir = dir;
+    }
+
+    Route route() {
+        return get(() -> respondWithHeaders(PAGE_HEADERS, () -> extractRequest(this::answer)));
+    }
+
+    private Route answer(HttpRequest request) {
+        String name = String.join("/", request.getUri().pathSegments());
+        return find(name)
+                .map(file -> send(request, file, name.startsWith("assets/") ? IMMUTABLE : REVALIDATE))
+                .or(() -> find("index.html")
+                        .filter(index -> name.isEmpty() || navigates(request))
+                        .map(index -> send(request, index, REVALIDATE)))
+                .orElseGet(() -> reject());
+    }
+
+    /** An address within the page, as /lists/5, is the page's to understand; who does not navigate is told that there is nothing. */
+    private static boolean navigates(HttpRequest request) {
+        return request.getHeader("Accept")
+                .filter(accept -> accept.value().contains("text/html"))
+                .isPresent();
+    }
+
+    /** By its one real name. Not by Pekko's directive, which writes a stranger's odd path into the log. */
+    private Optional<Path> find(String name) {
+        try {
+            Path root = dir.toRealPath();
+            return Optional.of(root.resolve(name).toRealPath())
+                    .filter(file -> file.startsWith(root) && Files.isRegularFile(file));
+        } catch (IOException | InvalidPathException none) {
+            return Optional.empty();
+        }
+    }
+
+    private Route send(HttpRequest request, Path file, HttpHeader caching) {
+        return respondWithHeader(
+                caching,
+                () -> mapResponse(plain -> gzipped.of(request, file, plain), () -> getFromFile(file.toFile())));
+    }
+}
