@@ -66,7 +66,7 @@ public record NodeSettings(
             // Not by its path, which cannot be asked for while it may be a substitution.
             boolean isTimed =
                     given.entrySet().stream().anyMatch(one -> one.getKey().equals(SEED_TIMEOUT));
-            return of(withTls(isTimed ? config : withPatience(config)));
+            return of(withTimeToLeave(withTls(isTimed ? config : withPatience(config))));
         } catch (ConfigException | IllegalArgumentException e) {
             throw new SettingsException("Invalid setting: " + e.getMessage());
         }
@@ -79,6 +79,22 @@ public record NodeSettings(
     private static Config withPatience(Config config) {
         return ClusterSettings.of(config.getConfig("topgun.cluster")).isFirstSeedByName()
                 ? config.withValue(SEED_TIMEOUT, ConfigValueFactory.fromAnyRef("45s"))
+                : config;
+    }
+
+    /** Pekko ends a phase of the shutdown in its time, whatever is still being handed over. */
+    private static Config withTimeToLeave(Config config) {
+        Duration leaving = config.getDuration("topgun.cluster.leave-timeout").multipliedBy(12);
+        Duration handing = config.getDuration("topgun.replica.replication.hand-over-timeout");
+        return withPhase(
+                withPhase(config, "before-service-unbind", leaving), "cluster-sharding-shutdown-region", handing);
+    }
+
+    private static Config withPhase(Config config, String phase, Duration needed) {
+        String path = "pekko.coordinated-shutdown.phases." + phase + ".timeout";
+        Duration enough = needed.multipliedBy(2);
+        return config.getDuration(path).compareTo(enough) < 0
+                ? config.withValue(path, ConfigValueFactory.fromAnyRef(enough))
                 : config;
     }
 
@@ -113,8 +129,17 @@ public record NodeSettings(
                 ClusterSettings.of(config.getConfig("topgun.cluster")),
                 limits(config.getConfig("topgun.limits")));
         settings.refuseOpenDoor();
+        settings.checkRoomForAFrame("topgun.replica.inbox-ops-max");
+        settings.checkRoomForAFrame("topgun.gateway.submit-ops-max");
         checkPublicUrl(http.getString("public-url"));
         return settings;
+    }
+
+    /** Else it would be refused as often as it is sent. */
+    private void checkRoomForAFrame(String bound) {
+        if (config.getInt(bound) < limits.opsPerFrameMax()) {
+            throw new SettingsException("Invalid setting: " + bound + " is less than topgun.limits.ops-per-frame-max");
+        }
     }
 
     static int port(Config section, String name) {
@@ -173,6 +198,11 @@ public record NodeSettings(
         if (tokens.stream().anyMatch(token -> token.strip().length() < TOKEN_LENGTH_MIN)) {
             throw new SettingsException("Invalid setting: topgun.auth.tokens has one of fewer than " + TOKEN_LENGTH_MIN
                     + " characters, or an empty one");
+        }
+        if (address(cluster.host()).isAnyLocalAddress()) {
+            throw new SettingsException(
+                    "Invalid setting: topgun.cluster.host is " + cluster.host()
+                            + ", by which no other node can know this one. Set its own address; pekko.remote.artery.bind.hostname says where it listens.");
         }
         boolean isGuarded = config.getBoolean("topgun.cluster.network-is-private")
                 || !config.getString("topgun.cluster.tls-dir").isEmpty();

@@ -291,6 +291,29 @@ class NodeSettingsTest {
                 .contains("topgun.cluster.host"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0", "::"})
+    void shouldRefuseAHostByWhichNoOtherNodeCanKnowIt(String host) {
+        assertTrue(refusal("topgun.cluster { network-is-private = true, host = \"" + host + "\" }")
+                .contains("bind.hostname"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topgun.replica.inbox-ops-max", "topgun.gateway.submit-ops-max"})
+    void shouldRefuseABoundAtWhichAFrameWouldNeverBeTaken(String bound) {
+        assertTrue(refusal(bound + " = 100").contains(bound));
+    }
+
+    @Test
+    void shouldNotCutShortANodeThatIsGivenLongToLeave() throws IOException {
+        Config phases = load("topgun { cluster.leave-timeout = 5m, replica.replication.hand-over-timeout = 1m }")
+                .config()
+                .getConfig("pekko.coordinated-shutdown.phases");
+        assertTrue(phases.getDuration("before-service-unbind.timeout").toMinutes() > 60);
+        assertTrue(
+                phases.getDuration("cluster-sharding-shutdown-region.timeout").toSeconds() > 60);
+    }
+
     @Test
     void shouldTakeKeysOfPekko() throws IOException {
         assertEquals(
