@@ -56,8 +56,9 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     /** Until when it has to greet, and then until when its token is good. */
     private @Nullable Future<?> deadline;
 
+    private @Nullable Future<?> askingAgain;
+
     private boolean pumpIsDue;
-    private boolean awaitsAnswers;
     private boolean silent;
     private boolean violated;
     private boolean peerClosed;
@@ -117,6 +118,9 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     public void handlerRemoved(ChannelHandlerContext removed) {
         gone = true;
         Objects.requireNonNull(deadline).cancel(false);
+        if (askingAgain != null) {
+            askingAgain.cancel(false); // it would keep the session
+        }
         shared.metrics().closed();
         shared.open().remove(this);
         shared.answers().close(Objects.requireNonNull(answers));
@@ -338,9 +342,8 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
         if (sent) {
             context().flush();
         }
-        if (session().awaitsAnswers() && !awaitsAnswers) {
-            awaitsAnswers = true;
-            after(Questions.PERIOD, this::askAgain);
+        if (session().awaitsAnswers() && askingAgain == null) {
+            askingAgain = after(Questions.PERIOD, this::askAgain);
         }
         readOnIfMay();
     }
@@ -356,7 +359,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
     }
 
     private void askAgain() {
-        awaitsAnswers = false;
+        askingAgain = null;
         session().askAgain();
         pump();
     }
@@ -388,6 +391,7 @@ final class SyncConnection extends ChannelInboundHandlerAdapter
         if (peerClosed) {
             written.addListener(ChannelFutureListener.CLOSE);
         }
-        after(CLOSE_TIMEOUT, () -> context().close());
+        Objects.requireNonNull(deadline).cancel(false);
+        deadline = after(CLOSE_TIMEOUT, () -> context().close());
     }
 }

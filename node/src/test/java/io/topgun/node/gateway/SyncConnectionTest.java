@@ -1,5 +1,6 @@
 package io.topgun.node.gateway;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.topgun.protocol.Message;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -76,6 +79,18 @@ class SyncConnectionTest {
         connection.onWaitChanged();
         channel.runPendingTasks();
         assertFalse(channel.isOpen());
+    }
+
+    /** It would keep all that its client has asked for, beside the next connections of that one. */
+    @Test
+    void shouldLeaveNoTimerBehind() {
+        peer.subscribe(1, List.of("m"), Map.of());
+        peer.pollAll();
+        assertTrue(peer.session.awaitsAnswers());
+        connection.onWaitChanged();
+        channel.runPendingTasks();
+        channel.pipeline().remove(connection);
+        assertEquals(-1, channel.runScheduledPendingTasks());
     }
 
     @Test
