@@ -4,6 +4,7 @@ import io.topgun.crdt.Partitions;
 import io.topgun.node.hub.Source;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.partition.Cursor;
+import io.topgun.node.partition.MapSet;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Position;
@@ -54,7 +55,7 @@ final class CatchUp {
      */
     CatchUp(long subId, Set<String> maps, Map<Integer, Position> positions, boolean mayHaveCells) {
         this.subId = subId;
-        this.maps = Set.copyOf(maps);
+        this.maps = MapSet.copyOf(maps);
         this.positions = positions;
         this.withoutPosition = mayHaveCells ? Cursor.NOWHERE : Cursor.START;
         this.peekBytesMin = PEEK_BYTES_MIN

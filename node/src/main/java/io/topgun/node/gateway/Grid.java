@@ -10,6 +10,7 @@ import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.Position;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -56,5 +57,5 @@ interface Grid {
 
     void interest(Subscriber subscriber, long tag, Set<String> maps);
 
-    void noInterest(Subscriber subscriber, Set<String> maps);
+    void noInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps);
 }

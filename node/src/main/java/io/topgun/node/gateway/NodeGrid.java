@@ -17,6 +17,7 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Position;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -140,7 +141,7 @@ public final class NodeGrid implements Grid {
     }
 
     @Override
-    public void noInterest(Subscriber subscriber, Set<String> maps) {
-        ports.hub().tell(new Hub.NoInterest(subscriber, maps));
+    public void noInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps) {
+        ports.hub().tell(new Hub.NoInterest(subscriber, tag, maps));
     }
 }

@@ -5,6 +5,7 @@ import io.topgun.node.gateway.Questions.Question;
 import io.topgun.node.hub.Source;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.partition.Cursor;
+import io.topgun.node.partition.MapSet;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
@@ -217,7 +218,7 @@ final class Reads {
         }
     }
 
-    private long tag(long subId) {
+    long tag(long subId) {
         return Objects.requireNonNull(tags.get(subId));
     }
 
@@ -384,7 +385,7 @@ final class Reads {
     }
 
     private void askBehind(int partition, Cursor from, long clientSeq) {
-        Set<String> maps = Set.copyOf(subscriptions.told());
+        Set<String> maps = MapSet.copyOf(subscriptions.told());
         if (maps.isEmpty()) {
             readAgainDone(partition);
         } else {

@@ -9,6 +9,7 @@ import io.topgun.node.hub.Source;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.hub.Subscriber;
 import io.topgun.node.partition.Change;
+import io.topgun.node.partition.MapSet;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
@@ -268,7 +269,7 @@ final class Session {
             error(ErrorCode.FORBIDDEN, "no right to read " + forbidden.get(), subscribe.subId());
             return;
         }
-        Set<String> wanted = Set.copyOf(subscribe.maps());
+        Set<String> wanted = MapSet.copyOf(subscribe.maps());
         subscriptions.begin(subscribe.subId(), wanted);
         long tag = reads.begin(subscribe.subId(), wanted, subscribe.positions());
         grid.interest(subscriber, tag, wanted);
@@ -300,8 +301,8 @@ final class Session {
 
     private void onUnsubscribe(Message.Unsubscribe unsubscribe) {
         subscriptions.end(unsubscribe.subId()).ifPresent(unused -> {
+            grid.noInterest(subscriber, OptionalLong.of(reads.tag(unsubscribe.subId())), unused);
             reads.end(unsubscribe.subId());
-            grid.noInterest(subscriber, unused);
         });
     }
 
@@ -384,7 +385,7 @@ final class Session {
         reads.stop();
         settings.access().leave(granted);
         if (subscriptions.count() > 0) {
-            grid.noInterest(subscriber, Set.copyOf(subscriptions.maps()));
+            grid.noInterest(subscriber, OptionalLong.empty(), MapSet.copyOf(subscriptions.maps()));
         }
     }
 }

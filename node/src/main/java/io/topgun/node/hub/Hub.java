@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -52,8 +53,8 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     /** A subscriber wants these maps too; answered by {@link Subscriber#onInterest} with the tag. */
     public record Interest(Subscriber subscriber, long tag, Set<String> maps) implements Command {}
 
-    /** A subscriber wants none of these any more. */
-    public record NoInterest(Subscriber subscriber, Set<String> maps) implements Command {}
+    /** The interest of a tag is over, without one all are; and the subscriber wants none of these maps any more. */
+    public record NoInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps) implements Command {}
 
     /** The journal of a replica here has synced a change. */
     public record Published(Change change) implements Command {}

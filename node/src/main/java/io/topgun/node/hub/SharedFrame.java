@@ -2,6 +2,7 @@ package io.topgun.node.hub;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.partition.Change;
+import io.topgun.node.partition.MapSet;
 import io.topgun.protocol.CborWriter;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -37,7 +38,7 @@ public final class SharedFrame {
             throw new IllegalArgumentException("a frame of nothing");
         }
         this.deltas = List.copyOf(deltas);
-        this.maps = Set.copyOf(maps);
+        this.maps = MapSet.copyOf(maps);
         this.readers = readers;
         long allBytes = 0;
         int allCells = 0;

@@ -9,17 +9,17 @@ import java.util.function.Predicate;
 
 /** The interests that wait for the promise of other hubs: thousands, where a node is silent and its clients come here. */
 final class Unpromised {
-    private final Map<Subscriber, List<Hub.Interest>> bySubscriber = new LinkedHashMap<>();
+    private final Map<Subscriber, Map<Long, Hub.Interest>> bySubscriber = new LinkedHashMap<>();
 
     void add(Hub.Interest interest) {
         bySubscriber
-                .computeIfAbsent(interest.subscriber(), none -> new ArrayList<>())
-                .add(interest);
+                .computeIfAbsent(interest.subscriber(), none -> new LinkedHashMap<>())
+                .put(interest.tag(), interest);
     }
 
     void remove(Hub.NoInterest gone) {
         bySubscriber.computeIfPresent(gone.subscriber(), (subscriber, own) -> {
-            own.removeIf(one -> one.maps().stream().anyMatch(gone.maps()::contains));
+            gone.tag().ifPresentOrElse(own::remove, own::clear);
             return own.isEmpty() ? null : own;
         });
     }
@@ -28,7 +28,7 @@ final class Unpromised {
     List<Hub.Interest> take(Predicate<Set<String>> arePromised) {
         List<Hub.Interest> taken = new ArrayList<>();
         bySubscriber.values().removeIf(own -> {
-            own.removeIf(one -> arePromised.test(one.maps()) && taken.add(one));
+            own.values().removeIf(one -> arePromised.test(one.maps()) && taken.add(one));
             return own.isEmpty();
         });
         return taken;

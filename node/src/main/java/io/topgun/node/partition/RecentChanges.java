@@ -24,7 +24,7 @@ final class RecentChanges {
     /** The changes of some maps behind one number, in a log that ends with another. */
     record Span(long fromSeq, long endSeq, Set<String> maps) {
         Span {
-            maps = Set.copyOf(maps);
+            maps = MapSet.copyOf(maps);
         }
     }
 

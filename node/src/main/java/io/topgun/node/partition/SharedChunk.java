@@ -12,7 +12,7 @@ public final class SharedChunk {
 
     /** A chunk that nobody but the first has been told. */
     public SharedChunk(Set<String> maps, Cursor from, ReadReply.Chunk chunk) {
-        this.maps = Set.copyOf(maps);
+        this.maps = MapSet.copyOf(maps);
         this.from = from;
         this.chunk = new ReadReply.Chunk(
                 chunk.tag(),

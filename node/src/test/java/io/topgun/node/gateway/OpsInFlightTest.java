@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -91,7 +92,7 @@ class OpsInFlightTest {
         public void interest(Subscriber subscriber, long tag, Set<String> maps) {}
 
         @Override
-        public void noInterest(Subscriber subscriber, Set<String> maps) {}
+        public void noInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps) {}
     };
 
     private final OpsInFlight inFlight = new OpsInFlight(grid, done::add);

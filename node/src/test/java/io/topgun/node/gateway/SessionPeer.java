@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -281,7 +282,7 @@ final class SessionPeer {
         }
 
         @Override
-        public void noInterest(Subscriber subscriber, Set<String> maps) {}
+        public void noInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps) {}
     }
 
     private static final class Deaf implements Subscriber {

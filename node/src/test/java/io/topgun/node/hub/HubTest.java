@@ -19,6 +19,7 @@ import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +41,7 @@ class HubTest {
         Hubs.Listener other = a.listener(1, "b", "c");
         a.publish(change(3, 7, "a", "c"));
         a.publish(change(3, 8, "b"));
-        a.run(new Hub.NoInterest(other, Set.of("b")));
+        a.run(new Hub.NoInterest(other, OptionalLong.empty(), Set.of("b")));
         a.publish(change(3, 9, "b"));
         assertEquals(List.of(7L), one.seqs());
         assertEquals(List.of(7L, 8L), other.seqs());

@@ -9,6 +9,7 @@ import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +58,7 @@ class HubWishesTest {
     @Test
     void shouldTellOnlyTheMapsThatHaveComeAndGone() {
         comes(IntStream.range(0, 1_000).mapToObj(user -> "notes:" + user).toArray(String[]::new));
-        a.run(new Hub.NoInterest(comes("gone"), Set.of("gone")));
+        a.run(new Hub.NoInterest(comes("gone"), OptionalLong.empty(), Set.of("gone")));
         hubs.sent.clear();
         assertEquals(List.of(1L), comes("new").interests);
         Hub.Amend amend = (Hub.Amend) hubs.sent.getFirst();
@@ -69,7 +70,7 @@ class HubWishesTest {
     @Test
     void shouldTellNotAllMapsAgainWhenATickFindsAWishUnderWay() {
         comes("staying");
-        a.run(new Hub.NoInterest(comes("gone"), Set.of("gone")));
+        a.run(new Hub.NoInterest(comes("gone"), OptionalLong.empty(), Set.of("gone")));
         hubs.sent.clear();
         tick();
         assertTrue(hubs.sent.stream().noneMatch(Hub.Want.class::isInstance), hubs.sent::toString);
@@ -92,7 +93,7 @@ class HubWishesTest {
         hubs.losing = true;
         Hubs.Listener second = comes("second");
         Hubs.Listener third = comes("third");
-        a.run(new Hub.NoInterest(first, Set.of("gone")));
+        a.run(new Hub.NoInterest(first, OptionalLong.empty(), Set.of("gone")));
         assertEquals(List.of(1L), comes("first").interests, "as it was promised before");
         assertEquals(List.of(), second.interests);
         hubs.losing = false;
@@ -131,7 +132,7 @@ class HubWishesTest {
 
     @Test
     void shouldKeepItsPromiseWhenAnEarlierAmendmentComesLate() {
-        a.run(new Hub.NoInterest(comes("m"), Set.of("m")));
+        a.run(new Hub.NoInterest(comes("m"), OptionalLong.empty(), Set.of("m")));
         hubs.sent.clear();
         comes("other");
         Hub.Amend without = (Hub.Amend) hubs.sent.getFirst();
@@ -183,15 +184,29 @@ class HubWishesTest {
         Hubs.Listener waiting = new Hubs.Listener();
         a.run(new Hub.Interest(waiting, 1, own));
         a.run(new Hub.Interest(waiting, 2, Set.of("ended")));
-        a.run(new Hub.NoInterest(waiting, Set.of("ended")));
+        a.run(new Hub.NoInterest(waiting, OptionalLong.of(2), Set.of("ended")));
         hubs.settle();
         own.looks = 0;
         Hubs.Listener other = comes("shared");
-        a.run(new Hub.NoInterest(other, Set.of("shared")));
+        a.run(new Hub.NoInterest(other, OptionalLong.empty(), Set.of("shared")));
         assertEquals(List.of(1L), other.interests);
         assertEquals(0, own.looks);
         hubs.losing = false;
         comes("ended");
+        tick();
+        assertEquals(List.of(1L), waiting.interests);
+    }
+
+    /** One frame may begin and end 30,000 subscriptions of a map that another one keeps open. */
+    @Test
+    void shouldKeepNoInterestThatHasEndedThoughItsMapsAreStillWanted() {
+        hubs.losing = true;
+        Hubs.Listener waiting = new Hubs.Listener();
+        a.run(new Hub.Interest(waiting, 1, Set.of("m")));
+        a.run(new Hub.Interest(waiting, 2, Set.of("m")));
+        a.run(new Hub.NoInterest(waiting, OptionalLong.of(2), Set.of()));
+        hubs.settle();
+        hubs.losing = false;
         tick();
         assertEquals(List.of(1L), waiting.interests);
     }
