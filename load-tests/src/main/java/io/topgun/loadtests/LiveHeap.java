@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /** What is reachable in the heap of another JVM: all that is left behind a full collection. */
 public final class LiveHeap {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+    /** Room that the collector has left between objects. */
+    private static final Pattern FILLER = Pattern.compile("(\\d+) +\\S*jdk\\.internal\\.vm\\.Filler");
 
     private LiveHeap() {}
 
@@ -23,6 +25,10 @@ public final class LiveHeap {
         if (process.waitFor() != 0 || !total.find()) {
             throw new IOException("No histogram: " + histogram);
         }
-        return Long.parseLong(total.group(1));
+        return Long.parseLong(total.group(1))
+                - FILLER.matcher(histogram)
+                        .results()
+                        .mapToLong(filler -> Long.parseLong(filler.group(1)))
+                        .sum();
     }
 }

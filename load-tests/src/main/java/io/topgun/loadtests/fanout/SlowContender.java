@@ -50,9 +50,10 @@ final class SlowContender implements Contender<SlowLoad> {
     @Override
     public Sample run(SlowLoad load, Duration time) throws IOException, InterruptedException {
         Duration stretch = time.compareTo(SlowLoad.STRETCH_MAX) < 0 ? time : SlowLoad.STRETCH_MAX;
+        long heapBefore = liveHeap();
+        var unused = publish(stretch); // the first after a rest is slower, which would pass for normal
         double normal = publish(stretch).nanos().getValueAtPercentile(99) / 1e6;
         slow.readOn(group.published()); // they had not stopped, but are not waited for
-        long heapBefore = liveHeap();
         long residentBefore = broadcaster.usage().residentBytes();
         long overflowsBefore = overflows();
         slow.stop();

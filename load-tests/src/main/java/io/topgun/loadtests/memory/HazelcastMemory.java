@@ -19,6 +19,8 @@ import java.util.Map;
 /** A member for each turn, filled. */
 final class HazelcastMemory implements Contender<Integer> {
     private static final int BATCH = 1_000;
+    /** Entries after which a member has all its partitions, as a node of ours has from its start. */
+    private static final int PARTITIONS_MADE_BY = 3_000;
 
     private final Path directory;
     private int turns;
@@ -34,6 +36,7 @@ final class HazelcastMemory implements Contender<Integer> {
                 HazelcastMember.start(Files.createDirectories(directory.resolve("turn-" + turns++)), port)) {
             member.await(port);
             HazelcastInstance client = HazelcastMember.connect(port);
+            client.getMap("other").putAll(batch(0, PARTITIONS_MADE_BY));
             IMap<String, byte[]> map = client.getMap("bench-memory");
             long before = LiveHeap.bytes(member.pid());
             for (int first = 0; first < entries; first += BATCH) {

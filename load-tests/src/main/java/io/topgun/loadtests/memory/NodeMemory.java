@@ -34,6 +34,8 @@ final class NodeMemory implements Contender<Integer> {
             URI uri = node.awaitReady();
             long before = LiveHeap.bytes(node.pid());
             Filling.write(uri, "filler", Level.PERSISTED, entries, rows::op);
+            var unused =
+                    Observation.digests(uri, List.of(rows.map())); // kept from the first question on, as in a cluster
             double heap = LiveHeap.bytes(node.pid()) - (double) before;
             double resident = ProcessUsage.of(node.pid()).residentBytes();
             Observation observed = Observation.of(uri, List.of(rows.map()));
