@@ -5,26 +5,39 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Last-writer-wins register: the greater stamp wins whole. Without a value it is a tombstone. */
-public final class ValueCell implements Cell {
+public sealed class ValueCell implements Cell {
     private final long time;
     private final String writer;
     private final byte @Nullable [] value;
-    private final Life life;
 
-    private ValueCell(Stamp stamp, byte @Nullable [] value, Life life) {
+    private ValueCell(Stamp stamp, byte @Nullable [] value) {
         this.time = stamp.time();
         this.writer = stamp.writer();
         this.value = value;
-        this.life = life;
+    }
+
+    /** One with an end. Most have none, and a field for it would make each of them a third larger. */
+    private static final class Mortal extends ValueCell {
+        private final Life life;
+
+        Mortal(Stamp stamp, byte[] value, Life life) {
+            super(stamp, value);
+            this.life = life;
+        }
+
+        @Override
+        public Life life() {
+            return life;
+        }
     }
 
     /** A value in canonical CBOR. */
     public static ValueCell set(Stamp stamp, byte[] value, Life life) {
-        return new ValueCell(stamp, value, life);
+        return life.equals(Life.FOREVER) ? new ValueCell(stamp, value) : new Mortal(stamp, value, life);
     }
 
     public static ValueCell remove(Stamp stamp) {
-        return new ValueCell(stamp, null, Life.FOREVER);
+        return new ValueCell(stamp, null);
     }
 
     @Override
@@ -51,7 +64,7 @@ public final class ValueCell implements Cell {
 
     /** How long it lives; without a bound once removed. */
     public Life life() {
-        return life;
+        return Life.FOREVER;
     }
 
     @Override
@@ -71,22 +84,22 @@ public final class ValueCell implements Cell {
         if (order == 0 && value != null && that.value != null) {
             order = Arrays.compareUnsigned(value, that.value);
         }
-        return order != 0 ? order : life.compareTo(that.life);
+        return order != 0 ? order : life().compareTo(that.life());
     }
 
     @Override
     public boolean isVisible(long nowMs) {
-        return value != null && nowMs < life.endMs();
+        return value != null && nowMs < life().endMs();
     }
 
     @Override
     public long newestMs() {
-        return Math.max(Stamp.msOf(time), life.touchedMs());
+        return Math.max(Stamp.msOf(time), life().touchedMs());
     }
 
     @Override
     public Optional<Cell> pruned(long frontierMs) {
-        boolean goes = Stamp.msOf(time) <= frontierMs && (value == null || life.endMs() <= frontierMs);
+        boolean goes = Stamp.msOf(time) <= frontierMs && (value == null || life().endMs() <= frontierMs);
         return goes ? Optional.empty() : Optional.of(this);
     }
 
@@ -102,6 +115,7 @@ public final class ValueCell implements Cell {
 
     @Override
     public String toString() {
-        return "ValueCell[" + stamp() + ", " + (value == null ? "removed" : Arrays.toString(value)) + ", " + life + "]";
+        return "ValueCell[" + stamp() + ", " + (value == null ? "removed" : Arrays.toString(value)) + ", " + life()
+                + "]";
     }
 }

@@ -338,7 +338,7 @@ final class Replica {
         Cell own = merged.get(key);
         if (own == null) {
             show(key, before, after);
-        } else if (after.filter(own.getClass()::isInstance).isPresent()
+        } else if (after.filter(cell -> cell.kind() == own.kind()).isPresent()
                 && before.map(cell -> Cells.contains(after.get(), cell)).orElse(true)) {
             Optional<Cell> shown = cell(key);
             merged.put(key, Kinds.merge(own, after.get()));
