@@ -56,13 +56,14 @@ export class Strays {
 
   /** Each entry once: that costs as much as lies over it. */
   #join(ops: readonly PendingOp[], replicas: readonly Replica[]): void {
-    const cells = new Map<string, Cell>();
-    for (const { key, cell } of ops) {
-      // The server has a touch, and sends it with its object.
-      if (!touchesNothing(cells.get(key), cell)) cells.set(key, join(cells.get(key), cell));
-    }
-    for (const [key, cell] of cells) {
-      for (const replica of replicas) {
+    for (const replica of replicas) {
+      const cells = new Map<string, Cell>();
+      for (const { key, cell } of ops) {
+        const before = cells.get(key);
+        const isBare = touchesNothing(before, cell) && touchesNothing(replica.cell(key), cell);
+        if (!isBare) cells.set(key, join(before, cell));
+      }
+      for (const [key, cell] of cells) {
         if (!replica.slices[partitionOf(key)]?.isCaughtUp) replica.take(key, cell);
       }
     }

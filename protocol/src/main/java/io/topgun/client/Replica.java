@@ -314,7 +314,7 @@ final class Replica {
         Set<Delta> deltas = overlay.getOrDefault(key, Set.of());
         boolean isValue =
                 Stream.concat(under.stream(), deltas.stream().map(Delta::cell)).anyMatch(ValueCell.class::isInstance);
-        deltas.stream()
+        Touches.shown(deltas, under)
                 .map(isValue ? Delta::asValue : Delta::cell)
                 .reduce(Kinds::merge)
                 .map(own -> under.map(cell -> Kinds.merge(cell, own)).orElse(own))

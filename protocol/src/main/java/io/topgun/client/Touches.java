@@ -1,6 +1,7 @@
 package io.topgun.client;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Stamp;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The writes that nobody asked for, as an entry with an idle time was read: of each entry the last one. */
 final class Touches {
@@ -37,6 +39,22 @@ final class Touches {
                 .filter(op -> op.stamp().equals(Cells.setAt(cell)))
                 .findAny();
         return stamp -> EntryCodec.touch(set.map(PendingOp::made).orElse(cell), stamp.ms());
+    }
+
+    /** All deltas but the touches of an object that is neither among them nor under them, as it was refused. */
+    static Stream<Replica.Delta> shown(Set<Replica.Delta> deltas, Optional<Cell> under) {
+        return deltas.stream()
+                .filter(delta -> !isOfObject(delta)
+                        || Stream.concat(
+                                        under.stream(),
+                                        deltas.stream()
+                                                .filter(other -> !isOfObject(other))
+                                                .map(Replica.Delta::cell))
+                                .anyMatch(cell -> !FieldsCell.touchesNothing(delta.cell(), cell)));
+    }
+
+    private static boolean isOfObject(Replica.Delta delta) {
+        return delta instanceof PendingOp && delta.cell() instanceof FieldsCell cell && cell.isTouch();
     }
 
     /** The one that takes in the next, as it is not sent yet. */

@@ -149,6 +149,20 @@ class SenderTest {
     }
 
     @Test
+    void shouldShowNothingOfATouchWhoseObjectWasRefused() {
+        goLive(Level.PERSISTED);
+        var unused = sender.submit(
+                replica,
+                "a",
+                at -> FieldsCell.set(at, Life.of(0, DAY_MS, at.ms()), new String[] {"f"}, new byte[] {1}));
+        List<Op> object = nextOps();
+        wallMs += 1_000;
+        sender.touch(replica, "a");
+        reject(ErrorCode.FORBIDDEN, object);
+        assertEquals(Optional.empty(), replica.cell("a"));
+    }
+
+    @Test
     void shouldSendAgainInOrderWhatWasNotTaken() {
         goLive(Level.PERSISTED);
         IntStream.range(0, 20).forEach(i -> write("k" + i, i));
