@@ -200,7 +200,7 @@ class BackupIT {
             assertEquals(403, post(node, "Authorization", "Bearer " + token, "Origin", "null"));
             assertEquals(405, node.get("/backup").statusCode());
             assertTrue(backUp(1, "--url", url(node)).contains("TOPGUN_TOKEN"));
-            assertEquals(200, post(node, "Authorization", "Bearer " + token));
+            assertEquals(200, post(node, "Authorization", "bearer  " + token)); // as RFC 9110 allows
         }
     }
 

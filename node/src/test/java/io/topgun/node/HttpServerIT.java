@@ -243,15 +243,19 @@ class HttpServerIT {
                                 StandardCharsets.UTF_8));
             }
         }
-        assertFalse(headOf("/page.txt", "Accept-Encoding: gzip;q=0\r\n").contains("content-encoding"));
+        assertFalse(headOf("/page.txt", "Accept-Encoding: *, gzip;q=0\r\n").contains("content-encoding"));
     }
 
     @Test
     void shouldServeNothingThatALinkLeadsToOutsideThePage() throws Exception {
         Path secret = Files.writeString(dir.resolve("secret.txt"), "the secret");
         Files.createSymbolicLink(dir.resolve("page/link.txt"), secret);
-        for (String path :
-                List.of("/link.txt", "/..%2Fsecret.txt", "/" + secret.toString().replace("/", "%2F"))) {
+        for (String path : List.of(
+                "/link.txt",
+                "/..%2Fsecret.txt",
+                "/..%2Fpage%2Fpage.txt",
+                "/" + dir.resolve("page/page.txt").toString().replace("/", "%2F"),
+                "/" + secret.toString().replace("/", "%2F"))) {
             assertTrue(headOf(path, "").contains(" 404 "), path);
         }
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
@@ -19,6 +20,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
 import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
+import org.apache.pekko.http.javadsl.model.headers.HttpEncodingRange;
 import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -56,12 +58,11 @@ final class Gzipped {
     }
 
     private static boolean isAccepted(HttpRequest request) {
-        return request.getHeader(AcceptEncoding.class).stream()
+        List<HttpEncodingRange> ranges = request.getHeader(AcceptEncoding.class).stream()
                 .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
                 .filter(range -> range.matches(HttpEncodings.GZIP))
-                .findFirst()
-                .filter(range -> range.qValue() > 0)
-                .isPresent();
+                .toList();
+        return !ranges.isEmpty() && ranges.stream().allMatch(range -> range.qValue() > 0);
     }
 
     private synchronized ByteString bytes(Path file, long length) {

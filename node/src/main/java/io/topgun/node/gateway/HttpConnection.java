@@ -233,7 +233,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 }));
     }
 
-    /** Not read and thrown away: to compress a file costs more than to ask for it. */
+    /** Not read and thrown away: to read a file costs more than to ask for it. */
     private CompletionStage<Done> leaveOut(HttpResponse response) {
         response.entity().getDataBytes().runWith(Sink.cancelled(), shared.system());
         return CompletableFuture.completedFuture(Done.getInstance());

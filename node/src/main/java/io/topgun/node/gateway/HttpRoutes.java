@@ -114,8 +114,8 @@ public final class HttpRoutes {
     private Route authorized(Supplier<Route> inner) {
         return optionalHeaderValueByName("Authorization", authorization -> {
             Optional<String> token = authorization
-                    .filter(value -> value.startsWith("Bearer "))
-                    .map(value -> value.substring("Bearer ".length()));
+                    .filter(value -> value.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length()))
+                    .map(value -> value.substring("Bearer ".length()).strip());
             return access.isOperator(token)
                     ? inner.get()
                     : complete(StatusCodes.UNAUTHORIZED, "One of topgun.auth.tokens is wanted, as a bearer token.\n");

@@ -53,7 +53,9 @@ final class Page {
 
     private Route answer(HttpRequest request) {
         String name = String.join("/", request.getUri().pathSegments());
-        return find(name)
+        return Optional.of(name)
+                .filter(Page::staysInside)
+                .flatMap(this::find)
                 .map(file -> send(request, file, name.startsWith("assets/") ? IMMUTABLE : REVALIDATE))
                 .or(() -> find("index.html")
                         .filter(index -> name.isEmpty() || navigates(request))
@@ -66,6 +68,11 @@ final class Page {
         return request.getHeader("Accept")
                 .filter(accept -> accept.value().contains("text/html"))
                 .isPresent();
+    }
+
+    /** A way out and in again would tell which directories this machine has. */
+    private static boolean staysInside(String name) {
+        return !name.startsWith("/") && !name.contains("\\") && !("/" + name + "/").contains("/../");
     }
 
     /** By its one real name. Not by Pekko's directive, which writes a stranger's odd path into the log. */
