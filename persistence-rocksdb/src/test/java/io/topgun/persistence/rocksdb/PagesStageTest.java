@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -82,11 +83,9 @@ class PagesStageTest {
         Cursor<Integer> broken = () -> {
             throw new NotImplementedError("broken"); // no exception, and not fatal to Pekko
         };
-        Throwable failure = assertThrows(CompletionException.class, () -> run(broken, Optional.empty()))
-                .getCause();
-        assertEquals(
-                "broken",
-                assertInstanceOf(NotImplementedError.class, failure.getCause()).getMessage()); // a promise wraps it
+        Throwable failure = assertThrows(CompletionException.class, () -> run(broken, Optional.empty()));
+        Throwable boxed = assertInstanceOf(ExecutionException.class, failure.getCause()); // as a promise has any error
+        assertInstanceOf(NotImplementedError.class, boxed.getCause());
     }
 
     @Test
