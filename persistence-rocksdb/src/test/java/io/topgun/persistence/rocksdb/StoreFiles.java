@@ -6,6 +6,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The files of a store, for those who do to them what a crash or a disk does. */
@@ -36,15 +38,26 @@ final class StoreFiles {
 
     /** The same without the note of how far it was synced. */
     static void copyDatabase(Path from, Path to) throws IOException {
-        Files.createDirectories(to.resolve("db"));
-        try (Stream<Path> files = Files.list(from.resolve("db"))) {
-            for (Path file : files.toList()) {
+        Path db = Files.createDirectories(to.resolve("db"));
+        // A flush or a compaction may go on meanwhile, and no kill leaves files of different moments.
+        while (true) {
+            Map<Path, Long> before = sizes(from.resolve("db"));
+            for (Path file : before.keySet()) {
                 try {
-                    Files.copy(file, to.resolve("db").resolve(file.getFileName()));
+                    Files.copy(file, db.resolve(file.getFileName()));
                 } catch (NoSuchFileException e) {
-                    // A log is deleted a moment behind its flush.
+                    break;
                 }
             }
+            if (before.equals(sizes(from.resolve("db")))) return;
+            for (Path file : sizes(db).keySet()) Files.delete(file);
+        }
+    }
+
+    private static Map<Path, Long> sizes(Path dir) throws IOException {
+        try (Stream<Path> files = Files.list(dir)) {
+            return files.collect(
+                    Collectors.toMap(file -> file, file -> file.toFile().length()));
         }
     }
 }
