@@ -82,16 +82,17 @@ public record NodeSettings(
                 : config;
     }
 
-    /** Pekko ends a phase of the shutdown in its time, whatever is still being handed over. */
+    /** Pekko ends a phase of the shutdown in its time, and sharding a replica, whatever is still being handed over. */
     private static Config withTimeToLeave(Config config) {
         Duration leaving = config.getDuration("topgun.cluster.leave-timeout").multipliedBy(12);
         Duration handing = config.getDuration("topgun.replica.replication.hand-over-timeout");
-        return withPhase(
-                withPhase(config, "before-service-unbind", leaving), "cluster-sharding-shutdown-region", handing);
+        String phases = "pekko.coordinated-shutdown.phases.";
+        Config timed = withTimeFor(leaving, phases + "before-service-unbind.timeout", config);
+        timed = withTimeFor(handing, phases + "cluster-sharding-shutdown-region.timeout", timed);
+        return withTimeFor(handing, "pekko.cluster.sharding.handoff-timeout", timed);
     }
 
-    private static Config withPhase(Config config, String phase, Duration needed) {
-        String path = "pekko.coordinated-shutdown.phases." + phase + ".timeout";
+    private static Config withTimeFor(Duration needed, String path, Config config) {
         Duration enough = needed.multipliedBy(2);
         return config.getDuration(path).compareTo(enough) < 0
                 ? config.withValue(path, ConfigValueFactory.fromAnyRef(enough))

@@ -287,8 +287,8 @@ class NodeSettingsTest {
 
     @Test
     void shouldKeepTheClusterOnLoopback() {
-        assertTrue(refusal("topgun { cluster.host = 0.0.0.0, auth.tokens = [a-long-secret] }")
-                .contains("topgun.cluster.host"));
+        String refusal = refusal("topgun { cluster.host = 192.0.2.1, auth.tokens = [a-long-secret] }");
+        assertTrue(refusal.contains("topgun.cluster.host") && refusal.contains("could join"), refusal);
     }
 
     @ParameterizedTest
@@ -306,9 +306,10 @@ class NodeSettingsTest {
 
     @Test
     void shouldNotCutShortANodeThatIsGivenLongToLeave() throws IOException {
-        Config phases = load("topgun { cluster.leave-timeout = 5m, replica.replication.hand-over-timeout = 1m }")
-                .config()
-                .getConfig("pekko.coordinated-shutdown.phases");
+        Config config = load("topgun { cluster.leave-timeout = 5m, replica.replication.hand-over-timeout = 1m }")
+                .config();
+        assertTrue(config.getDuration("pekko.cluster.sharding.handoff-timeout").toSeconds() > 65);
+        Config phases = config.getConfig("pekko.coordinated-shutdown.phases");
         assertTrue(phases.getDuration("before-service-unbind.timeout").toMinutes() > 60);
         assertTrue(
                 phases.getDuration("cluster-sharding-shutdown-region.timeout").toSeconds() > 60);
