@@ -244,6 +244,8 @@ class HttpServerIT {
             }
         }
         assertFalse(headOf("/page.txt", "Accept-Encoding: *, gzip;q=0\r\n").contains("content-encoding"));
+        String compressed = headOf("/page.txt", "Accept-Encoding: *;q=0, gzip\r\n");
+        assertTrue(compressed.contains("content-encoding") && !compressed.contains("accept-ranges"), compressed);
     }
 
     @Test

@@ -7,8 +7,8 @@ import java.lang.ref.SoftReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
@@ -20,7 +20,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.AcceptEncoding;
 import org.apache.pekko.http.javadsl.model.headers.ContentEncoding;
-import org.apache.pekko.http.javadsl.model.headers.HttpEncodingRange;
 import org.apache.pekko.http.javadsl.model.headers.HttpEncodings;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -54,15 +53,17 @@ final class Gzipped {
         Source<ByteString, ?> pieces =
                 Source.fromIterator(() -> CollectionConverters.asJava(bytes.grouped(PIECE_BYTES)));
         return plain.withEntity(HttpEntities.create(type, bytes.size(), pieces))
+                .removeHeader("Accept-Ranges") // they are of the file as it is
                 .addHeader(ContentEncoding.create(HttpEncodings.GZIP));
     }
 
     private static boolean isAccepted(HttpRequest request) {
-        List<HttpEncodingRange> ranges = request.getHeader(AcceptEncoding.class).stream()
+        return request.getHeader(AcceptEncoding.class).stream()
                 .flatMap(header -> StreamSupport.stream(header.getEncodings().spliterator(), false))
                 .filter(range -> range.matches(HttpEncodings.GZIP))
-                .toList();
-        return !ranges.isEmpty() && ranges.stream().allMatch(range -> range.qValue() > 0);
+                .min(Comparator.comparing(range -> range.matches(HttpEncodings.IDENTITY))) // by name, else by *
+                .filter(range -> range.qValue() > 0)
+                .isPresent();
     }
 
     private synchronized ByteString bytes(Path file, long length) {
