@@ -1,4 +1,4 @@
-import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import { useMemo, useSyncExternalStore } from 'react';
 import type { Client, Connection, Live, MapStatus, Unsubscribe } from './api.ts';
 import type { TopGunError } from './error.ts';
 
@@ -8,32 +8,8 @@ import type { TopGunError } from './error.ts';
 
 /** What a key holds. To show an entry does not touch it. */
 export function useEntry<V>(map: Live<unknown> & { get(key: string): V }, key: string): V {
-  const subscribe = useCallback(
-    (tell: () => void) => {
-      const isSet = 'remove' in map;
-      let isTold = false;
-      return watch(
-        map,
-        () => {
-          isTold = false;
-          tell();
-        },
-        (written) => {
-          if (written !== key || isTold) return;
-          isTold = isSet; // to list all of a set for each write of a turn would take too long
-          tell();
-        },
-      );
-    },
-    [map, key],
-  );
-  // No entry has an empty key.
-  const nothing = (): V => map.get('');
-  const look = (): V => {
-    const value = map.peek(key) as V | undefined;
-    return value === undefined ? nothing() : value;
-  };
-  return useSyncExternalStore(subscribe, look, nothing);
+  const { subscribe, get, nothing } = useMemo(() => entryOf(map, key), [map, key]);
+  return useSyncExternalStore(subscribe, get, nothing);
 }
 
 /** All entries, in no order; the same array until one of them changes. */
@@ -94,8 +70,9 @@ export function usePending(client: Client, map: Live<unknown>, key: string): boo
 
 const NONE: readonly never[] = [];
 
-interface Entries<V> {
-  readonly get: () => readonly [string, V][];
+/** What React looks at. Once told of a change it will look when it renders, and need not be told of more until then. */
+interface Source<V> {
+  readonly get: () => V;
   readonly subscribe: (tell: () => void) => Unsubscribe;
 }
 
@@ -107,12 +84,38 @@ function watch(map: Live<unknown>, tell: () => void, written: (key: string) => v
   };
 }
 
-function entriesOf<V>(map: Live<V>): Entries<V> {
+function entryOf<V>(
+  map: Live<unknown> & { get(key: string): V },
+  key: string,
+): Source<V> & { readonly nothing: () => V } {
+  const isSet = 'remove' in map;
+  let isTold = false;
+  // No entry has an empty key.
+  const nothing = (): V => map.get('');
+  return {
+    nothing,
+    get: () => {
+      isTold = false;
+      const value = map.peek(key) as V | undefined;
+      return value === undefined ? nothing() : value;
+    },
+    subscribe: (tell) =>
+      watch(map, tell, (written) => {
+        if (written !== key || isTold) return;
+        tell();
+        isTold = isSet; // to list all of a set for each write of a turn would take too long
+      }),
+  };
+}
+
+function entriesOf<V>(map: Live<V>): Source<readonly [string, V][]> {
   let all: readonly [string, V][] = NONE;
   let isWatched = false;
   let isStale = true;
+  let isTold = false;
   return {
     get: () => {
+      isTold = false;
       if (!isStale) return all;
       // Nobody tells of what changes before there is a subscription.
       isStale = !isWatched;
@@ -122,7 +125,6 @@ function entriesOf<V>(map: Live<V>): Entries<V> {
       return all;
     },
     subscribe: (tell) => {
-      let isTold = false;
       /** What was listed in vain in this turn, as for a write of the same again. */
       let listed: Map<string, V> | undefined;
       const changed = (): void => {

@@ -220,6 +220,32 @@ describe('the hooks', () => {
     },
   );
 
+  it.each(['useEntries', 'useEntry of a set'] as const)(
+    'show each of several inputs that a script makes in one turn, by %s',
+    async (hook) => {
+      await page.evaluate((name) => {
+        const { hooks, offline, View } = reactFixture;
+        const letters = offline().getORMap<string>('letters');
+        const look = {
+          useEntries: () => new Map(hooks.useEntries(letters)).get('a'),
+          'useEntry of a set': () => hooks.useEntry(letters, 'a'),
+        }[name];
+        new View().showField(
+          () => look()?.join(''),
+          (text) => letters.add('a', text.slice(-1)),
+        );
+      }, hook);
+      const shown = await page.locator('input').evaluate((field: HTMLInputElement) =>
+        [...'xyz'].map((letter) => {
+          field.setRangeText(letter, 9, 9);
+          field.dispatchEvent(new Event('input', { bubbles: true }));
+          return field.value;
+        }),
+      );
+      expect(shown).toEqual(['x', 'xy', 'xyz']);
+    },
+  );
+
   it('take over what a server rendered', async () => {
     const texts = await page.evaluate(async () => {
       const { hooks, offline, View } = reactFixture;
