@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import io.topgun.client.repair.Slice;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.TextOrder;
 import io.topgun.protocol.ErrorCode;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +63,24 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
         AtomicInteger size = new AtomicInteger();
         replica.forEachVisible((key, cell) -> size.incrementAndGet());
         return size.get();
+    }
+
+    /**
+     * Whether the grid has entries under this name that another kind of map shows and this one does not, as sets or counters beside values.
+     * All are walked to tell.
+     */
+    public final boolean hasOtherKinds() {
+        Replica now = replica;
+        long nowMs = now.nowMs();
+        AtomicBoolean has = new AtomicBoolean();
+        for (Slice slice : now.slices()) {
+            slice.forEach((key, cell) -> {
+                if (MapKind.of(cell) != now.map().kind() && cell.isVisible(nowMs)) {
+                    has.set(true);
+                }
+            });
+        }
+        return has.get();
     }
 
     /** All entries as they are now, in no order, without those that are not of this map's type. */

@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -85,13 +86,21 @@ public final class ExportCommand {
         try (TopGunClient values = TopGunClient.connect(node);
                 TopGunClient sets = TopGunClient.connect(node);
                 TopGunClient counters = TopGunClient.connect(node)) {
-            print("value", values, values.getMap(map, JsonNode.class));
-            print("values", sets, sets.getORMap(map, JsonNode.class));
-            print("count", counters, counters.getCounters(map));
+            Live<JsonNode> first = values.getMap(map, JsonNode.class);
+            await(first.synced(), values);
+            boolean hasMore = first.hasOtherKinds();
+            long lines = print("value", values, first);
+            if (hasMore) {
+                lines += print("values", sets, sets.getORMap(map, JsonNode.class));
+                lines += print("count", counters, counters.getCounters(map));
+            }
+            out.flush();
+            // Else a name that is misspelt would make an empty file and no more.
+            System.err.printf(Locale.ROOT, "%,d entries of %s%n", lines, map);
         }
     }
 
-    private <V> void print(String as, TopGunClient client, Live<V> entries)
+    private <V> int print(String as, TopGunClient client, Live<V> entries)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         await(entries.synced(), client);
         // Lines are sorted, not values: as trees those take far more.
@@ -107,6 +116,7 @@ public final class ExportCommand {
             out.write(line);
             out.write('\n');
         }
+        return lines.size();
     }
 
     /** For as long as it takes while a node is there. */

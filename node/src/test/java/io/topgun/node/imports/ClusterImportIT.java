@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.client.TopGunClient;
 import io.topgun.node.NodeProcess;
 import io.topgun.node.imports.Commands.Run;
 import java.io.BufferedReader;
@@ -49,7 +50,12 @@ class ClusterImportIT {
             assertEquals(0, run.exitCode(), run::output);
             assertTrue(run.output().contains("all rows are sent again"), run.output());
 
-            assertEquals(rows, exportedThoughKilled(second));
+            try (TopGunClient client = TopGunClient.connect(url(first))) {
+                client.getCounters("m").add("c", 1).join();
+            }
+            List<String> exported = exportedThoughKilled(second);
+            assertEquals(rows, exported.subList(0, exported.size() - 1));
+            assertEquals("{\"key\":\"c\",\"count\":1}", exported.getLast());
         }
     }
 
