@@ -79,7 +79,7 @@ public final class ImportCommand {
                 }
                 try (RowFile file = new RowFile(options.file());
                         Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size())) {
-                    Importer.Start start = new Importer.Start(stateFile, welcome);
+                    Importer.Start start = new Importer.Start(stateFile, welcome, Uplink.ANSWER);
                     switch (new Importer(options, file, uplink, progress, start).run()) {
                         case Importer.Outcome outcome -> {
                             return new Ended(outcome, progress.seconds());

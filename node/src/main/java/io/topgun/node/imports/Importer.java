@@ -44,6 +44,7 @@ final class Importer {
     private final Path stateFile;
     private final Uplink uplink;
     private final Progress progress;
+    private final Duration patience;
     /** The highest that there is now: in a cluster a row that is only persisted may be so on another node, whose loss is not seen here. */
     private Level level;
 
@@ -97,6 +98,7 @@ final class Importer {
         this.stateFile = start.stateFile();
         this.uplink = uplink;
         this.progress = progress;
+        this.patience = start.patience();
         this.level = welcome.highestLevel();
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
@@ -110,14 +112,18 @@ final class Importer {
         return new ResumeState(Stamp.time(serverMs, 0), uplink.writer(), welcome.nodeId(), 0);
     }
 
-    /** What a run begins with: the file of its {@link ResumeState}, which need not exist, and the greeting. */
-    record Start(Path stateFile, Message.Welcome welcome) {}
+    /**
+     * What a run begins with: the file of its {@link ResumeState}, which need not exist, and the greeting.
+     *
+     * @param patience for a node that puts all rows off
+     */
+    record Start(Path stateFile, Message.Welcome welcome, Duration patience) {}
 
     /**
      * Imports everything.
      *
      * @throws ProtocolException if the node does not take what we send
-     * @throws IOException if the file cannot be read, or no node answers for too long
+     * @throws IOException if the file cannot be read, or no node answers or takes a row for too long
      */
     End run() throws IOException, InterruptedException {
         long resumedFrom = state.rows();
@@ -139,6 +145,9 @@ final class Importer {
                 return new Again(welcome);
             }
             saveNowAndThen();
+            if (overload.hasLasted(patience)) {
+                throw new IOException("No row was taken for " + patience.toSeconds() + " s" + why);
+            }
             progress.show(nextRow - window.size(), file.read(), note());
         }
         Files.deleteIfExists(stateFile);
@@ -180,7 +189,7 @@ final class Importer {
         if (!seen.add(key)) {
             rejected.add(number, "DUPLICATE_KEY", "an earlier row has the key " + key);
         } else if (bytes > rows.limits().frameBytesMax()) {
-            rejected.add(number, ErrorCode.VALUE_TOO_LARGE.name(), "more than a frame takes");
+            rejected.add(number, ErrorCode.VALUE_TOO_LARGE.name(), "more than a frame takes: " + key);
         } else if (number >= state.rows()) {
             window.add(new Op(number, options.map(), key, cell(state.stampOf(number), value)), bytes);
         }
@@ -250,6 +259,7 @@ final class Importer {
                 overload.start();
                 why = ": " + rejection.text();
             } else if (window.settle(row) > 0) {
+                overload.reset();
                 rejected.add(rejection.opId(), rejection.code().name(), rejection.text());
                 refusedRow = Math.min(refusedRow, rejection.opId());
             }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.JsonValues;
 import io.topgun.protocol.Limits;
@@ -123,6 +124,7 @@ final class RowReader {
                 && "key".equals(parser.nextFieldName())
                 && parser.nextToken() == JsonToken.VALUE_STRING) {
             String key = parser.getText();
+            new CborWriter().text(key); // throws for half of a surrogate pair: here that costs one row, in a frame all
             String holds = parser.nextFieldName();
             if ("values".equals(holds) || "count".equals(holds)) {
                 throw new ProtocolException(ErrorCode.INVALID_VALUE, "Sets and counters are not imported: " + key);

@@ -1,6 +1,7 @@
 package io.topgun.node.imports;
 
 import io.topgun.crdt.CborItems;
+import io.topgun.crdt.TextOrder;
 import io.topgun.protocol.CborReader;
 import java.math.BigDecimal;
 import java.util.List;
@@ -23,11 +24,14 @@ sealed interface RowValue {
 
     /** An object: its names in text order and their values one behind the other. */
     record Fields(String[] names, byte[] values) implements RowValue {
+        /** Beside its text: its head in the table of names, and its number in the cell. */
+        private static final int NAME_BYTES = 6;
+
         @Override
         public int bytes() {
             int bytes = values.length;
             for (String name : names) {
-                bytes += 3 * name.length();
+                bytes += TextOrder.utf8Length(name) + NAME_BYTES;
             }
             return bytes;
         }

@@ -18,7 +18,7 @@ final class Uplink implements AutoCloseable {
     /** For the first connection, when a wrong address is more likely than a node that restarts. */
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(10);
 
-    private static final Duration ANSWER = Duration.ofMinutes(5);
+    static final Duration ANSWER = Duration.ofMinutes(5);
     private static final long PING_AFTER_NANOS = Duration.ofSeconds(15).toNanos();
     private static final long LOST_AFTER_NANOS = Duration.ofSeconds(25).toNanos();
 

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -215,6 +216,23 @@ class ImportIT {
                         .lines()
                         .filter(line -> line.startsWith("{"))
                         .collect(Collectors.joining("\n", "", "\n")));
+        assertTrue(export.output().contains("4 entries of exported"), export::output);
+    }
+
+    @Test
+    void shouldImportAnObjectThatFillsAFrameAndNameOneThatIsLarger() throws Exception {
+        Path file = Files.write(directory.resolve("large.jsonl"), List.of(large("fits", 970), large("beyond", 990)));
+        Run run = startImport(file, "large");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.output().contains("row 2: VALUE_TOO_LARGE: more than a frame takes: beyond"), run.output());
+        assertEquals(Set.of("fits"), read("large").keySet());
+    }
+
+    /** As exported: a thousand fields with names of 64 characters. */
+    private static String large(String key, int textLength) {
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> "\"%064d\":\"%s\"".formatted(i, "x".repeat(textLength)))
+                .collect(Collectors.joining(",", "{\"key\":\"" + key + "\",\"value\":{", "}}"));
     }
 
     @Test

@@ -2,9 +2,13 @@ package io.topgun.node.imports;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
+import io.topgun.protocol.Rejection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ImporterTest {
     private static final long BACKOFF_MS_MIN = 125;
+    private static final Duration PATIENCE = Duration.ofMillis(300);
 
     /** One run, from the greeting of a node to that of another. */
     private static Message.Welcome run(ImportOptions options, Uplink uplink, Message.Welcome welcome)
             throws IOException, InterruptedException {
-        Importer.Start start = new Importer.Start(options.file().resolveSibling("state"), welcome);
+        Importer.Start start = new Importer.Start(options.file().resolveSibling("state"), welcome, PATIENCE);
         try (RowFile file = new RowFile(options.file());
                 Progress progress = new Progress(System.out, false, () -> 0, file.size())) {
             Importer.End end = new Importer(options, file, uplink, progress, start).run();
@@ -47,6 +52,23 @@ class ImporterTest {
                 assertEquals("a", run(options, uplink, other).nodeId());
                 long tookMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
                 assertTrue(tookMs >= BACKOFF_MS_MIN, "back after " + tookMs + " ms");
+            }
+        }
+    }
+
+    @Test
+    @Timeout(20)
+    void shouldGiveUpANodeThatTakesNoRowAndSayWhy(@TempDir Path dir) throws Exception {
+        Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"}]");
+        try (SendingOnNode full = new SendingOnNode("a")) {
+            Rejection putOff = new Rejection(0, ErrorCode.NOT_PERSISTED, "the disk is full");
+            full.tell(new Message.Ack(Level.REPLICATED, List.of(), List.of(putOff), 0));
+            List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", full.url());
+            ImportOptions options = ImportOptions.parse(args, Map.of());
+            try (Uplink uplink = new Uplink(options.url(), options.token(), "import")) {
+                Message.Welcome welcome = uplink.greet();
+                IOException end = assertThrows(IOException.class, () -> run(options, uplink, welcome));
+                assertTrue(String.valueOf(end.getMessage()).endsWith("the disk is full"), end::toString);
             }
         }
     }

@@ -94,6 +94,14 @@ class RowReaderTest {
                 """));
     }
 
+    @Test
+    void shouldStepOverAKeyThatIsHalfACharacter() throws IOException {
+        assertEquals(List.of("! INVALID_VALUE", "a: 1"), exported("""
+                {"key": "\\ud83d", "value": {"n": 1}}
+                {"key": "a", "value": 1}
+                """));
+    }
+
     private static List<String> rows(String text) throws IOException {
         return rows(text, false);
     }

@@ -22,7 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** Stands for a node that greets each client, tells it of another node and sends it away; a WebSocket by hand. */
+/** Stands for a node that greets each client, tells it one thing and sends it away; a WebSocket by hand. */
 final class SendingOnNode implements AutoCloseable {
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     /** The head of a binary frame whose length follows in two bytes. */
@@ -42,14 +42,18 @@ final class SendingOnNode implements AutoCloseable {
         return "http://127.0.0.1:" + server.getLocalPort();
     }
 
-    /** Serves from now on, one client at a time. */
     void sendOnTo(SendingOnNode other) {
+        tell(new Message.Nodes(List.of(other.url())));
+    }
+
+    /** Serves from now on, one client at a time. */
+    void tell(Message message) {
         long nowMs = System.currentTimeMillis();
         Level level = Level.REPLICATED;
         Message welcome = new Message.Welcome(3, nowMs, id, Partitions.COUNT, level, level, Limits.defaults());
         CborWriter greeting = new CborWriter();
         MessageCodec.encode(welcome, greeting);
-        MessageCodec.encode(new Message.Nodes(List.of(other.url())), greeting);
+        MessageCodec.encode(message, greeting);
         Thread.ofPlatform().daemon().start(() -> {
             while (!server.isClosed()) {
                 try (Socket socket = server.accept()) {
