@@ -72,6 +72,10 @@ public final class BackupCommand {
                     "topgun backup: " + missing + " partitions are live on none of these nodes: see topgun status");
             return 1;
         }
+        if (!cluster.path("complete").asBoolean()) {
+            System.err.println("topgun backup: " + url + " has not told of all nodes of a cluster: see topgun status");
+            return 1;
+        }
         return exitCode;
     }
 

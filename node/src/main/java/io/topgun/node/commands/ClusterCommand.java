@@ -56,7 +56,7 @@ public final class ClusterCommand {
         try (HttpClient http = HttpClient.newHttpClient()) {
             while (true) {
                 boolean isAnyAlive = keepUp();
-                show(nodes.stream().map(node -> node.state(http)).toList()); // also why the last one has ended
+                show(states(http)); // also why the last one has ended
                 if (!isAnyAlive) {
                     return 1;
                 }
@@ -71,6 +71,14 @@ public final class ClusterCommand {
             node.keepUp();
         }
         return nodes.stream().anyMatch(LocalNode::isAlive);
+    }
+
+    private List<String> states(HttpClient http) throws InterruptedException {
+        List<String> states = new ArrayList<>();
+        for (LocalNode node : nodes) {
+            states.add(node.state(http));
+        }
+        return states;
     }
 
     private void start(int node) throws IOException {

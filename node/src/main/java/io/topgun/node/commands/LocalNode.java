@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** A node that runs as a process of its own on this machine; its output goes to a file beside its data. */
@@ -24,6 +22,8 @@ final class LocalNode {
     private final List<String> command;
     private Process process;
     private boolean stopping;
+    /** Why it is not there while it does not answer. One that has run out of memory ends with 3, too, and may again and again. */
+    private String absence = "starting";
 
     /** A node that is started, its directory made if missing. */
     LocalNode(String url, Path directory, List<String> command) throws IOException {
@@ -43,6 +43,7 @@ final class LocalNode {
     /** Starts it again if the cluster went on without it, unless it is to stop. */
     synchronized void keepUp() throws IOException {
         if (!stopping && !process.isAlive() && process.exitValue() == DOWNED) {
+            absence = "starting again, " + end();
             process = launch();
         }
     }
@@ -52,21 +53,23 @@ final class LocalNode {
     }
 
     /** How it is, in a few words. */
-    String state(HttpClient http) {
+    String state(HttpClient http) throws InterruptedException {
         if (!process.isAlive()) {
-            return "ended with " + process.exitValue() + ": " + lastWords();
+            return end();
         }
-        HttpRequest ready = HttpRequest.newBuilder(URI.create(url + "/health/ready"))
-                .timeout(PATIENCE)
-                .build();
+        HttpRequest ready =
+                HttpRequest.newBuilder(URI.create(url + "/health/ready")).build();
         try {
-            return http.sendAsync(ready, HttpResponse.BodyHandlers.ofString())
-                    .join()
-                    .body()
-                    .strip();
-        } catch (CompletionException e) {
-            return "starting";
+            String told = NodeRequest.answer(http, ready, PATIENCE).body().strip();
+            absence = "does not answer";
+            return told;
+        } catch (IOException e) {
+            return absence;
         }
+    }
+
+    private String end() {
+        return "ended with " + process.exitValue() + ": " + lastWords();
     }
 
     private String lastWords() {

@@ -5,7 +5,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A question to a node, asked with the token of the environment.
@@ -23,16 +28,29 @@ record NodeRequest(String method, URI url, Duration patience) {
     }
 
     HttpResponse<String> send() throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(url)
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(patience);
+        HttpRequest.Builder request = HttpRequest.newBuilder(url).method(method, HttpRequest.BodyPublishers.noBody());
         String token = System.getenv("TOPGUN_TOKEN");
         if (token != null) {
             request.header("Authorization", bearer(token));
         }
         try (HttpClient http =
                 HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE).build()) {
-            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return answer(http, request.build(), patience);
+        }
+    }
+
+    /** The whole of an answer within a time. The limit of a request itself ends with the head of its answer. */
+    static HttpResponse<String> answer(HttpClient http, HttpRequest request, Duration patience)
+            throws IOException, InterruptedException {
+        Future<HttpResponse<String>> answer = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+        try {
+            return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new HttpTimeoutException("request timed out");
+        } finally {
+            answer.cancel(true);
         }
     }
 
@@ -51,6 +69,10 @@ record NodeRequest(String method, URI url, Duration patience) {
         (isGiven ? System.out : System.err).print(answer.body());
         if (answer.statusCode() == 401) {
             System.err.println("Set TOPGUN_TOKEN to one of the node's topgun.auth.tokens.");
+        }
+        if (System.out.checkError()) {
+            System.err.print("The output cannot be written: " + answer.body());
+            return 1;
         }
         return isGiven ? 0 : 1;
     }

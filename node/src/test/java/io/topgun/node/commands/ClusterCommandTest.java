@@ -61,10 +61,14 @@ class ClusterCommandTest {
     @Test
     void shouldStartAgainANodeThatTheClusterWentOnWithout() throws Exception {
         Path flag = dir.resolve("flag");
-        LocalNode node = node("if [ -e '" + flag + "' ]; then exec sleep 60; else touch '" + flag + "'; exit 3; fi");
+        LocalNode node = node(
+                "if [ -e '" + flag + "' ]; then exec sleep 60; else touch '" + flag + "'; echo no heap; exit 3; fi");
         await().atMost(PATIENCE).until(() -> !node.isAlive());
         node.keepUp();
         assertTrue(Files.exists(flag) && node.isAlive());
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            assertEquals("starting again, ended with 3: no heap", node.state(http));
+        }
         node.terminate();
         node.awaitEnd(PATIENCE);
         assertFalse(node.isAlive());
