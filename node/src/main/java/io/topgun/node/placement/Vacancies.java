@@ -333,6 +333,7 @@ public final class Vacancies implements Demand {
         int heirs = 0;
         int handedOver = 0;
         int kept = 0;
+        int stuck = 0;
         boolean isLive = false;
         boolean isAboutToBe = false;
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
@@ -342,6 +343,7 @@ public final class Vacancies implements Demand {
             boolean isReadable = !isRunning && isOpen.test(node);
             boolean hadIt = holders.had(node, partition);
             running += isRunning ? 1 : 0;
+            stuck += isRunning && node.hangs() && state != ReplicaState.LIVE ? 1 : 0;
             empty += state == ReplicaState.NEW ? 1 : 0;
             here += hadIt ? 1 : 0;
             returned += hadIt && isReadable ? 1 : 0;
@@ -363,17 +365,26 @@ public final class Vacancies implements Demand {
         // Any other copy that is read sooner would be live with less.
         // Where new replicas have all slots, the holder needs one more.
         boolean isHolderFirst = isAboutToBe && !isLive && running < wanted && isWaiting(recovery);
-        if (areSomeToCome || isHolderFirst) {
+        if ((areSomeToCome && !isLiveOnLeaver(partition)) || isHolderFirst) {
             return Math.min(wanted - running, returned);
         }
         for (Away node : away.values()) {
             kept += keeps(node, partition) ? 1 : 0;
         }
-        int missing = Math.max(wanted - running - kept, Math.min(URGENT, wanted) - running);
+        int urgent = Math.min(Math.min(URGENT, wanted) + (isLive ? stuck : 0), hosts);
+        int missing = Math.max(wanted - kept, urgent) - running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others.
         boolean isToBeRead = running == empty ? unread + handedOver > 0 : unread > 0 && running <= wanted;
         return running > 0 && isToBeRead ? Math.max(1, missing) : missing;
+    }
+
+    /** Such a one does not wait for long, and what is copied from it is not old. */
+    private boolean isLiveOnLeaver(int partition) {
+        return before.stream()
+                .anyMatch(node -> node.isLeaving()
+                        && node.isReachable()
+                        && node.replicas().of(partition) == ReplicaState.LIVE);
     }
 
     /**

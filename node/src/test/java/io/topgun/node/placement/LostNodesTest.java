@@ -60,6 +60,15 @@ class LostNodesTest extends SeenNodes {
     }
 
     @Test
+    void shouldWaitForNobodyWithWhatIsLiveOnANodeThatLeaves() {
+        restarted(1, 3, 4);
+        node(1, 2, true, ReplicaState.LIVE, 0);
+        missWhatOthersHave(1);
+        empty(2);
+        assertEquals(Set.of(1), missing());
+    }
+
+    @Test
     void shouldCountTheWaitFromWhenItHasJoined() {
         restarted(3, 4, 5);
         empty(1);

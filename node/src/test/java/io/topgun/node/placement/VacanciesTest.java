@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
@@ -119,6 +120,23 @@ class VacanciesTest extends SeenNodes {
         assertEquals(Set.of(), missing());
         nowMs += 1;
         assertEquals(Set.of(2), missing());
+    }
+
+    @Test
+    void shouldNotTakeASlotThatCannotStartOnAHangingDiskForTheSecondReplica() {
+        live(1, 0);
+        live(2, 1);
+        node(3, 1, false, ReplicaState.ABSENT, 2);
+        nodes.computeIfPresent(
+                3,
+                (number, node) -> new NodeInfo(
+                        node.id(), number, 1, "", true, false, false, Memory.UNKNOWN, NodeInfo.HANGS, node.replicas()));
+        empty(4);
+        assertEquals(Set.of(), missing());
+        node(2, 1, true, ReplicaState.LIVE, 1);
+        assertEquals(Set.of(3), missing());
+        nodes.remove(4);
+        assertEquals(Set.of(), missing(), "nobody could take it");
     }
 
     @Test
