@@ -2,6 +2,7 @@ package io.topgun.node.partition;
 
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
+import io.topgun.node.cluster.ReplicaState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,11 +102,18 @@ final class HandOver {
                 && wasLive
                 && ports.storeFault().get().isEmpty()
                 && heirs().stream().anyMatch(heir -> hasAll(heir, state))
-                && (!own.isLeaving() || isDone(state));
+                && (!own.isLeaving() || haveAllWhoStay(state));
         return isDispensable
                 ? Stream.concat(notes.last(state).stream(), Stream.of(new Event.HandedOver(storeId)))
                         .toList()
                 : List.of();
+    }
+
+    /** One that is silent is no heir and not waited for, but the others may be one disk alone. */
+    private boolean haveAllWhoStay(PartitionState state) {
+        return ports.directory().view().nodes().stream()
+                .filter(node -> !node.isLeaving() && node.replicas().of(partition) == ReplicaState.LIVE)
+                .allMatch(node -> hasAll(node.id(), state));
     }
 
     private boolean hasAll(NodeId heir, PartitionState state) {

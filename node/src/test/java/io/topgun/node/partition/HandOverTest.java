@@ -93,6 +93,19 @@ class HandOverTest {
     }
 
     @Test
+    void shouldNotHaveHandedOverToOneOfTwoWhenTheOtherIsSilent() {
+        try (ReplicaCluster cluster = cluster(dir, Map.of())) {
+            ReplicaCluster.Machine first = cluster.machines.getFirst();
+            first.write(Level.REPLICATED, "k", value(5, 1)).join();
+            cluster.machines.get(2).seemSilent();
+            first.leave();
+            first.handOver();
+            await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
+            assertEquals(ReplicaState.STORED, first.stored());
+        }
+    }
+
+    @Test
     void shouldHandOverWhatItWasShippedWhenTheDiskOfTheSenderIsLost() {
         try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.replication.hand-over-timeout", "1h"))) {
             ReplicaCluster.Machine leaving = cluster.machines.get(0);

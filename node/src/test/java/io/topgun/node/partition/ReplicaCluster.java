@@ -147,10 +147,19 @@ final class ReplicaCluster implements AutoCloseable {
         }
 
         void leave() {
+            tell(true, true);
+        }
+
+        /** The others find that it does not answer, and have not given it up. */
+        void seemSilent() {
+            tell(false, false);
+        }
+
+        private void tell(boolean isReachable, boolean isLeaving) {
             synchronized (ReplicaCluster.this) {
                 NodeInfo now = running().info;
-                running().info =
-                        new NodeInfo(now.id(), now.storeId(), now.incarnation(), "", true, true, now.replicas());
+                running().info = new NodeInfo(
+                        now.id(), now.storeId(), now.incarnation(), "", isReachable, isLeaving, now.replicas());
             }
             changed();
         }
