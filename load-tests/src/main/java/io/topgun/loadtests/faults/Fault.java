@@ -84,6 +84,8 @@ public enum Fault {
     SCALE(3),
     /** Three more join at the same moment, and leave at the same moment. */
     SCALE_AT_ONCE(3),
+    /** Two more join at the same moment; one leaves, and the other as soon as the first begins to give up its slots. */
+    SCALE_STAGGERED(3),
     /** One is killed, and another just before the first is given up; both stay away for a while. */
     KILL_STAGGERED(5);
 
@@ -125,14 +127,15 @@ public enum Fault {
     /** Whether nodes only come and go, so that none which runs has a reason to end. */
     boolean leavesOthersInTouch() {
         return switch (this) {
-            case KILL, KILL_LEADER, KILL_TWO, TERM, AWAY, ROLLING, BEHIND, SCALE, SCALE_AT_ONCE -> true;
+            case KILL, KILL_LEADER, KILL_TWO, TERM, AWAY, ROLLING, BEHIND -> true;
+            case SCALE, SCALE_AT_ONCE, SCALE_STAGGERED -> true;
             default -> false;
         };
     }
 
     /** Whether it times nodes that start or go, so that no other may meanwhile. */
     boolean isAboutMembers() {
-        return this == SCALE || this == SCALE_AT_ONCE || this == BEHIND || this == ALONE;
+        return this == SCALE || this == SCALE_AT_ONCE || this == SCALE_STAGGERED || this == BEHIND || this == ALONE;
     }
 
     /** Why it cannot be made with so many nodes on this machine; empty if it can. */

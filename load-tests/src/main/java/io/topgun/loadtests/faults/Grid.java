@@ -51,11 +51,21 @@ final class Grid implements AutoCloseable {
         return node;
     }
 
-    /** Asks so many of the last to leave at once; they are among the nodes, and suffer with them, until the grid is next awaited. */
+    /** Asks so many of the last that stay to leave at once; they are among the nodes, and suffer with them, until the grid is next awaited. */
     void dismiss(int count) throws InterruptedException {
-        leaving = nodes().subList(nodes.size() - count, nodes.size());
-        for (Victim node : leaving) {
+        int first = staying().size() - count;
+        leaving = nodes().subList(first, nodes.size());
+        for (Victim node : leaving.subList(0, count)) {
             node.leave();
+        }
+    }
+
+    /** Waits until those who leave have closed their ports for clients, as they do once the others can do without them. */
+    void awaitClosed() throws InterruptedException {
+        for (Victim node : leaving) {
+            while (NodeHttp.get(node.sync(), "/health/live").isPresent()) {
+                Thread.sleep(POLL_MS);
+            }
         }
     }
 

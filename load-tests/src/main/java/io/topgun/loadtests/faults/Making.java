@@ -202,6 +202,7 @@ final class Making {
             }
             case BEHIND -> fallBehind(node);
             case SCALE -> scaling.scale(NODES_ADDED, 1);
+            case SCALE_STAGGERED -> scaling.scaleStaggered();
             case SCALE_AT_ONCE -> scaling.scale(1, Status.REPLICAS); // some partitions are on these alone
         }
         grid.awaitWhole();

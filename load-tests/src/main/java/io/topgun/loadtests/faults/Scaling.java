@@ -64,21 +64,43 @@ final class Scaling {
     /** So many times so many nodes join at once, and then leave in the same way. */
     void scale(int times, int atOnce) throws IOException, InterruptedException {
         for (int i = 0; i < times; i++) {
-            long beganNanos = System.nanoTime();
-            for (int added = 0; added < atOnce; added++) {
-                grid.add().startToBeTimed();
-            }
-            awaitBalance(grid.nodes().size() + " nodes", atOnce, beganNanos);
-            clients.spread(grid.addresses());
+            grow(atOnce);
         }
         for (int i = 0; i < times; i++) {
             long beganNanos = System.nanoTime();
-            int staying = grid.nodes().size() - atOnce;
             grid.dismiss(atOnce);
-            awaitBalance(staying + " nodes again", atOnce, beganNanos);
-            clients.require(grid.nodes().size() == staying, "A node has not handed over");
-            clients.open(grid.addresses());
+            awaitShrunk(atOnce, beganNanos);
         }
+    }
+
+    /** The second to leave needs new replicas while the coordinators are busy with the slots of the first. */
+    void scaleStaggered() throws IOException, InterruptedException {
+        grow(2);
+        long beganNanos = System.nanoTime();
+        grid.dismiss(1);
+        grid.awaitClosed();
+        long secondNanos = System.nanoTime();
+        grid.dismiss(1);
+        grid.awaitClosed();
+        figures.accept("the second could go after %d ms"
+                .formatted(Duration.ofNanos(System.nanoTime() - secondNanos).toMillis()));
+        awaitShrunk(2, beganNanos);
+    }
+
+    private void grow(int count) throws IOException, InterruptedException {
+        long beganNanos = System.nanoTime();
+        for (int added = 0; added < count; added++) {
+            grid.add().startToBeTimed();
+        }
+        awaitBalance(grid.nodes().size() + " nodes", count, beganNanos);
+        clients.spread(grid.addresses());
+    }
+
+    private void awaitShrunk(int dismissed, long beganNanos) throws IOException, InterruptedException {
+        int staying = grid.staying().size();
+        awaitBalance(staying + " nodes again", dismissed, beganNanos);
+        clients.require(grid.nodes().size() == staying, "A node has not handed over");
+        clients.open(grid.addresses());
     }
 
     /** Waits until replicas are evenly spread, and then until all are live, counted from the start, or the stop, of so many processes. */

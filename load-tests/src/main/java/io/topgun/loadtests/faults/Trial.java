@@ -245,7 +245,7 @@ final class Trial implements AutoCloseable {
     /** A node that joins or leaves takes one replica of a partition for a while, and one that fails another. */
     private int liveMin(Schedule.Step step) {
         return switch (step.fault()) {
-            case SCALE, SCALE_AT_ONCE -> LIVE_MIN;
+            case SCALE, SCALE_AT_ONCE, SCALE_STAGGERED -> LIVE_MIN;
             case TERM, ROLLING, AWAY -> grid.nodes().size() > LIVE_MIN ? LIVE_MIN : 0; // it waits for what moves
             case KILL_ALL, KILL_TWO, DISK_STUCK, SYNC_ERROR_TERM, OVERSLEPT, HALVES, HALVES_9, ONE_WAY ->
                 0; // more than one node may go

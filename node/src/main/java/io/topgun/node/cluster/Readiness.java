@@ -170,7 +170,10 @@ public final class Readiness {
                 });
     }
 
-    /** Whether the others have got on, or have had no time to: one has just come, or gone silent, and nothing is placed until that is given up. */
+    /**
+     * Whether the others have got on, or have had no time to: one has just come, or gone silent, and nothing is placed until that is given up;
+     * nor while the coordinators write down, one by one, the slots of another that has left.
+     */
     boolean isWorthStaying(ClusterView before, ClusterView now) {
         List<Integer> needed = neededFor(now);
         return needed.size() < neededFor(before).size()
@@ -178,6 +181,7 @@ public final class Readiness {
                         .map(NodeInfo::id)
                         .toList()
                         .equals(staying(before).map(NodeInfo::id).toList())
+                || !now.leavers().containsAll(before.leavers())
                 || needed.stream()
                         .anyMatch(one -> isCopied(one, now) || now.moving().contains(one));
     }

@@ -298,6 +298,17 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldStayForLongerWhenAnotherNodeHasJustGivenUpItsSlots() {
+        NodeInfo own = node(1, true, all(ReplicaState.LIVE));
+        NodeInfo empty = node(2, false, Replicas.NONE);
+        ClusterView before = new ClusterView(id(1), List.of(own, empty, node(3, true, all(ReplicaState.LIVE))));
+        ClusterView after = new ClusterView(id(1), List.of(own, empty));
+        Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
+        assertTrue(readiness.isWorthStaying(before, after));
+        assertFalse(readiness.isWorthStaying(before, before));
+    }
+
+    @Test
     void shouldNotStayForOneThatHasNobodyToCopyFrom() throws Exception {
         nodes.set(node(1, true, all(ReplicaState.NEW)), node(2, false, all(ReplicaState.NEW)));
         new Readiness(nodes, 3, () -> Awaited.NOBODY)
