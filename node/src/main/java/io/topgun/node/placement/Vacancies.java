@@ -365,26 +365,19 @@ public final class Vacancies implements Demand {
         // Any other copy that is read sooner would be live with less.
         // Where new replicas have all slots, the holder needs one more.
         boolean isHolderFirst = isAboutToBe && !isLive && running < wanted && isWaiting(recovery);
-        if ((areSomeToCome && !isLiveOnLeaver(partition)) || isHolderFirst) {
+        if (areSomeToCome || isHolderFirst) {
             return Math.min(wanted - running, returned);
         }
         for (Away node : away.values()) {
             kept += keeps(node, partition) ? 1 : 0;
         }
-        int urgent = Math.min(Math.min(URGENT, wanted) + (isLive ? stuck : 0), hosts);
+        // Never more than wanted: of too many a live one would be taken away again.
+        int urgent = Math.min(URGENT + (isLive ? stuck : 0), wanted);
         int missing = Math.max(wanted - kept, urgent) - running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others.
         boolean isToBeRead = running == empty ? unread + handedOver > 0 : unread > 0 && running <= wanted;
         return running > 0 && isToBeRead ? Math.max(1, missing) : missing;
-    }
-
-    /** Such a one does not wait for long, and what is copied from it is not old. */
-    private boolean isLiveOnLeaver(int partition) {
-        return before.stream()
-                .anyMatch(node -> node.isLeaving()
-                        && node.isReachable()
-                        && node.replicas().of(partition) == ReplicaState.LIVE);
     }
 
     /**

@@ -59,13 +59,14 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(0, 1), missing(), "they are given up");
     }
 
+    /** It may be the last of all that were stopped, and be gone before anything is copied. */
     @Test
-    void shouldWaitForNobodyWithWhatIsLiveOnANodeThatLeaves() {
+    void shouldWaitForThoseWhoHadItThoughItIsLiveOnANodeThatLeaves() {
         restarted(1, 3, 4);
         node(1, 2, true, ReplicaState.LIVE, 0);
         missWhatOthersHave(1);
         empty(2);
-        assertEquals(Set.of(1), missing());
+        assertEquals(Set.of(), missing());
     }
 
     @Test
