@@ -6,7 +6,6 @@ import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Peers;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** The hubs of the nodes that read partitions from this one. */
 final class Downlinks {
@@ -16,13 +15,15 @@ final class Downlinks {
     private final NodeId self;
     private final Peers peers;
     private final NodeClock clock;
+    private final SourceBoard board;
     private final Map<NodeId, Downlink> byNode = new HashMap<>();
     private long nextBorn = 1;
 
-    Downlinks(NodeId self, Peers peers, NodeClock clock) {
+    Downlinks(NodeId self, Peers peers, NodeClock clock, SourceBoard board) {
         this.self = self;
         this.peers = peers;
         this.clock = clock;
+        this.board = board;
     }
 
     void onWant(Hub.Want want, long nowMs) {
@@ -59,7 +60,9 @@ final class Downlinks {
         }
         Downlink link = byNode.get(still.who());
         if (link == null || link.version() != still.version()) {
-            confirm(still.replyTo(), 0, 0, 0);
+            // So asks who doubts its clock. Until this node has heard the others its own may be as wrong.
+            long ageMs = board.wasWhole() ? clock.ageMs() : 0;
+            peers.reply(still.replyTo().narrow(), new Hub.Confirmed(self, 0, 0, 0, clock.nowMs(), ageMs, true));
             return;
         }
         link.heard(nowMs);
@@ -75,11 +78,10 @@ final class Downlinks {
     }
 
     private void confirm(Downlink link) {
-        confirm(link.to(), link.version(), link.born(), link.number());
-    }
-
-    private void confirm(ActorRef<Hub.Command> to, long version, long born, long number) {
-        peers.reply(to.narrow(), new Hub.Confirmed(self, version, born, number, clock.nowMs(), clock.ageMs(), true));
+        peers.reply(
+                link.to().narrow(),
+                new Hub.Confirmed(
+                        self, link.version(), link.born(), link.number(), clock.nowMs(), clock.ageMs(), true));
     }
 
     /** Takes a change of one of this node's replicas; returns whether something waits to be sent. */

@@ -175,7 +175,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         throttle = new Throttle(ports.eventLoops());
         gaps = new Gaps(ports.grace(), ports.nowMs());
         uplinks = new Uplinks(self, me, ports.hubs(), ports.peers());
-        downlinks = new Downlinks(self, ports.peers(), ports.clock());
+        downlinks = new Downlinks(self, ports.peers(), ports.clock(), ports.board());
         refs = new Refs(view.own());
         ports.directory().listen(seen -> settleSoon());
         // One that comes is in the next view, with all others that have come by then.
@@ -308,7 +308,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         long nowMs = ports.nowMs().getAsLong();
         settle(); // maps that nobody wants any more
         uplinks.tick();
-        if (ports.clock().fault().isPresent()) {
+        if (ports.clock().hasStepped()) {
             uplinks.askTheTime(view.nodes()); // the one that was wrong may have started again
         }
         downlinks.forgetTheSilent(nowMs);

@@ -113,6 +113,14 @@ class NodeClockTest {
     }
 
     @Test
+    void shouldTrustItselfAgainOnceAnOlderNodeIsGoneWhoseClockDriftedAhead() {
+        clock.observe(START + 120_000);
+        clock.compare(START + 120_000, 1, false);
+        pass(90_000);
+        assertEquals(Optional.empty(), clock.fault());
+    }
+
+    @Test
     void shouldRefuseBoundsOfNothing() {
         assertThrows(IllegalArgumentException.class, () -> new ClockSettings(Duration.ZERO, Duration.ofSeconds(1)));
         assertThrows(

@@ -326,11 +326,11 @@ class HubTest {
     void shouldTrustAllClocksOnceTheFirstStartsAgainThatWasWrong() {
         Hubs all = new Hubs(Hubs.FAST, "b", "c");
         Hubs.Host fast = all.host(Hubs.FAST);
-        fast.hold(3);
+        fast.holdAll();
         all.settle();
         for (Hubs.Host late : List.of(all.host("b"), all.host("c"))) {
             assertTrue(late.clock.fault().isPresent());
-            late.hold(3);
+            late.holdAll();
         }
         all.settle();
         fast.restart();
@@ -341,6 +341,13 @@ class HubTest {
             assertEquals(Optional.empty(), host.clock.fault());
             assertEquals(all.nowMs, host.clock.nowMs());
         }
+    }
+
+    @Test
+    void shouldNotVouchForAClockBeforeItHasHeardTheOthers() {
+        hubs.nowMs += 1_000;
+        b.run(new Hub.Still(b.id, a.id, 0, a.ref()));
+        assertEquals(0, ((Hub.Confirmed) hubs.sent.getLast()).ageMs());
     }
 
     /** A large one goes on a lane of its own, and is sent again until it is confirmed. */

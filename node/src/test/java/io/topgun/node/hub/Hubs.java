@@ -207,6 +207,12 @@ final class Hubs {
             changed(partition);
         }
 
+        void holdAll() {
+            for (int partition = 0; partition < Partitions.COUNT; partition++) {
+                hold(partition);
+            }
+        }
+
         void letGo(int partition) {
             held.remove(partition);
             changed(partition);
