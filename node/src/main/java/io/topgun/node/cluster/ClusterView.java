@@ -91,10 +91,13 @@ public record ClusterView(
                 .count();
     }
 
-    /** Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has. */
+    /**
+     * Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has.
+     * Not of one whose store has failed: it takes no removals either, and would stay full.
+     */
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations
-            if (node.isFull()) {
+            if (node.isFull() && !(node.isLeaving() && node.isFaulty())) {
                 return true;
             }
         }

@@ -38,6 +38,14 @@ class ClusterViewTest {
     }
 
     @Test
+    void shouldNotBeFullByANodeWhoseStoreHasFailed() {
+        NodeInfo self = node("self");
+        NodeInfo leaving = node("other").full(true).leaving();
+        assertTrue(new ClusterView(self.id(), List.of(self, leaving)).isFull());
+        assertFalse(new ClusterView(self.id(), List.of(self, leaving.fault("the disk is full"))).isFull());
+    }
+
+    @Test
     void shouldNotBeRememberedWhenOwnReplicasStopBeyondACut() {
         NodeInfo self = node("self", ReplicaState.STORED);
         NodeInfo other = node("other", ReplicaState.LIVE);
