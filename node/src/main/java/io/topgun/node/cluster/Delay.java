@@ -14,6 +14,11 @@ public record Delay(long ordinaryMs, long largeMs) {
     /** Of a link that is free. */
     public static final Delay NONE = new Delay(0, 0);
 
+    /** For a message of about this size: one that is more than a parcel goes on the other lane. */
+    public long msFor(long bytes) {
+        return bytes > Link.PARCEL_BYTES_MAX ? ms() : ordinaryMs;
+    }
+
     /** For an answer of any size. */
     public long ms() {
         return Math.max(ordinaryMs, largeMs);

@@ -225,7 +225,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         Optional<NodeId> spared = Optional.empty();
         for (NodeId node : writers.computeIfAbsent(one.partition, partition -> Sources.writers(view, partition))) {
             if (one.tried.contains(node)
-                    || ports.peers().delay(node).ordinaryMs() >= givenUpAfterMs()
+                    || ports.peers().delay(node).msFor(one.apply.bytes()) >= givenUpAfterMs()
                     || isBetterElsewhere(one, node)) {
                 continue;
             }

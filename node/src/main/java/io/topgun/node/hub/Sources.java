@@ -71,7 +71,8 @@ public final class Sources {
         if (nodes.size() < 2) {
             return nodes; // as for most partitions while a cluster starts, with each new view
         }
-        nodes.sort(Comparator.comparing(NodeInfo::isLeaving)
+        nodes.sort(Comparator.comparing(NodeInfo::hangs) // who leaves serves until others do
+                .thenComparing(NodeInfo::isLeaving)
                 .thenComparing(node -> !node.fault().isEmpty())
                 .thenComparing(node -> node.replicas().of(partition) != ReplicaState.LIVE)
                 .thenComparingLong(node -> rank(view.self(), node.id(), partition)));

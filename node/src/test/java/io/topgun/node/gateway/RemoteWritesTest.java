@@ -6,127 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
-import io.topgun.crdt.ValueCell;
-import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Delay;
-import io.topgun.node.cluster.Directory;
-import io.topgun.node.cluster.NodeId;
-import io.topgun.node.cluster.NodeInfo;
-import io.topgun.node.cluster.ReplicaState;
-import io.topgun.node.cluster.Replicas;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.CopyingReplica;
-import io.topgun.node.partition.LocalReplicas;
-import io.topgun.node.partition.PartitionReplica;
-import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.Submission;
-import io.topgun.node.partition.Submit;
+import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.Test;
 
-class RemoteWritesTest {
-    private static final int PARTITION = 3;
-    private static final long TIMEOUT_MS = 1_000;
-
-    /** Operations that were sent to a node. */
-    private record Sent(NodeId to, Submit submit) {}
-
-    private final List<Sent> sent = new ArrayList<>();
-    private final List<Submission> done = new ArrayList<>();
-    private final Set<String> away = new HashSet<>();
-    private final Map<String, Delay> delays = new HashMap<>();
-    private final LocalReplicas replicas = new LocalReplicas();
-    private long nowMs;
-
-    private final BehaviorTestKit<RemoteWrites.Command> writes = BehaviorTestKit.create(RemoteWrites.create(
-            new GridSettings(Duration.ofMillis(TIMEOUT_MS), 10, Duration.ofSeconds(5), Duration.ZERO),
-            new RemoteWrites.Ports(new Fixed(), replicas, new Links(), () -> true, () -> nowMs)));
-
-    /** Two others have the partition live, one catches up, one does not have it. */
-    private ClusterView view() {
-        List<NodeInfo> nodes = Stream.of("self", "live1", "live2", "new", "other")
-                .map(name -> new NodeInfo(id(name), 1, 1, "", !away.contains(name), false, replicas(name)))
-                .toList();
-        return new ClusterView(id("self"), nodes);
-    }
-
-    private static NodeId id(String name) {
-        return new NodeId(name, name.hashCode());
-    }
-
-    private static Replicas replicas(String name) {
-        return switch (name) {
-            case "live1", "live2" -> Replicas.NONE.with(PARTITION, ReplicaState.LIVE);
-            case "new" -> Replicas.NONE.with(PARTITION, ReplicaState.NEW);
-            default -> Replicas.NONE;
-        };
-    }
-
-    private final class Links implements Peers {
-        @Override
-        public void tell(NodeId to, int partition, PartitionReplica.Command command) {
-            sent.add(new Sent(to, (Submit) command));
-        }
-
-        @Override
-        public Delay delay(NodeId to) {
-            return delays.getOrDefault(to.address(), Delay.NONE);
-        }
-    }
-
-    private final class Fixed implements Directory {
-        @Override
-        public ClusterView view() {
-            return RemoteWritesTest.this.view();
-        }
-
-        @Override
-        public void listen(Consumer<ClusterView> listener) {}
-
-        @Override
-        public void report(int partition, ReplicaState state) {}
-    }
-
-    private void send(int ops) {
-        List<Op> all = new ArrayList<>();
-        for (int id = 0; id < ops; id++) {
-            all.add(new Op(id, "m", "k" + id, ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER)));
-        }
-        Submission submission = new Submission(1, Level.REPLICATED, done::add);
-        writes.run(new RemoteWrites.Send(PARTITION, new Apply(all, 99, submission)));
-    }
-
-    private void tick(long afterMs) {
-        nowMs += afterMs;
-        writes.run(new RemoteWrites.Tick());
-    }
-
-    private void answer(Sent to, Level level, Rejection... rejections) {
-        writes.run(new RemoteWrites.Answered(new Submit.Result(to.submit().tag(), List.of(rejections), level)));
-    }
-
-    private List<String> to() {
-        return sent.stream().map(one -> one.to().address()).toList();
-    }
-
-    private List<ErrorCode> codes() {
-        return done.getFirst().rejections().stream().map(Rejection::code).toList();
-    }
-
+class RemoteWritesTest extends PassedWrites {
     @Test
     void shouldTellWhatTheReplicaAnswers() {
         send(2);
@@ -147,6 +41,14 @@ class RemoteWritesTest {
         delays.put("live2", new Delay(0, 60 * TIMEOUT_MS));
         tick(1);
         assertEquals(List.of("live2"), to());
+    }
+
+    @Test
+    void shouldPutNothingLargeOnALaneThatWouldKeepItUntilItIsGivenUp() {
+        List.of("live1", "live2").forEach(node -> delays.put(node, new Delay(0, 6 * TIMEOUT_MS)));
+        byte[] large = new CborWriter().text("x".repeat(220_000)).toByteArray();
+        send(FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[] {"f"}, large));
+        assertEquals(List.of("new"), to());
     }
 
     @Test

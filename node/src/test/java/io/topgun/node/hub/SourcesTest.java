@@ -18,6 +18,15 @@ class SourcesTest {
         return new NodeInfo(new NodeId(name, 1), 1, 1, "", true, false, false, Memory.UNKNOWN, fault, replicas);
     }
 
+    @Test
+    void shouldGoToANodeThatLeavesRatherThanToOneWhoseDiskHangs() {
+        NodeInfo hanging = node("a", NodeInfo.HANGS);
+        NodeInfo leaving = new NodeInfo(new NodeId("b", 1), 1, 1, "", true, true, hanging.replicas());
+        ClusterView view = new ClusterView(new NodeId("self", 1), List.of(hanging, leaving));
+        assertEquals(Optional.of(leaving.id()), Sources.reader(view, 3, false, Optional.of(leaving.id())));
+        assertEquals(List.of(leaving.id(), hanging.id()), Sources.writers(view, 3));
+    }
+
     /** What it cannot keep it does not tell. */
     @Test
     void shouldReadFromAnotherNodeWhileOneTakesNoWrites() {
