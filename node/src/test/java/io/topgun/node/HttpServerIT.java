@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -28,89 +27,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The node's port as HTTP/1.1 and the rules of its connections, over a real socket. */
 @Timeout(60)
-class HttpServerIT {
-    private static final int KEY_BYTES_MAX = 4_000;
-    private static final int CONNECTIONS_MAX = 100;
-    private static final byte[] LARGE = new byte[32 << 20];
+class HttpServerIT extends HttpByHand {
     /** More than the kernel holds of both directions. */
     private static final int UNREAD_BYTES_MAX = 16 << 20;
-
-    private static final byte[] PAGE = "a page\n".repeat(1000).getBytes(StandardCharsets.UTF_8);
-    private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    private static Path dir;
-
-    @SuppressWarnings("NullAway.Init")
-    private static NodeProcess node;
-
-    @BeforeAll
-    static void start() throws IOException {
-        new Random(7).nextBytes(LARGE);
-        Path page = dir.resolve("page");
-        Files.createDirectories(page.resolve("assets"));
-        Files.write(page.resolve("assets/large.bin"), LARGE);
-        Files.write(page.resolve("page.txt"), PAGE);
-        Files.writeString(page.resolve("index.html"), "<p>the index");
-        node = NodeProcess.start(
-                dir.resolve("data"),
-                "topgun.session { idle-timeout = 2s, hello-timeout = 5s }\ntopgun.http { connections-max = "
-                        + CONNECTIONS_MAX + ", page-dir = \"" + page + "\" }\ntopgun.limits.key-bytes-max = "
-                        + KEY_BYTES_MAX,
-                "-Xmx192m");
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    private static Socket connect() throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
-        socket.setSoTimeout(30_000);
-        return socket;
-    }
-
-    private static void send(Socket socket, String text) throws IOException {
-        socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    private static String head(InputStream in) throws IOException {
-        StringBuilder head = new StringBuilder();
-        while (head.indexOf("\r\n\r\n") < 0) {
-            int next = in.read();
-            if (next < 0) {
-                throw new IOException("ended behind " + head);
-            }
-            head.append((char) next);
-        }
-        return head.toString();
-    }
-
-    private static byte[] body(String head, InputStream in) throws IOException {
-        Matcher length = LENGTH.matcher(head);
-        assertTrue(length.find(), head);
-        return new DataInputStream(in).readNBytes(Integer.parseInt(length.group(1)));
-    }
-
-    private static String get(String path) {
-        return "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n";
-    }
 
     @Test
     void shouldExplainEveryMetric() throws Exception {
