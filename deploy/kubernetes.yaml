@@ -66,7 +66,7 @@ spec:
               podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: topgun } } }
       containers:
         - name: topgun
-          image: topgun
+          image: topgun:0.1.0 # a tag for each build: with none, any restart may be an upgrade
           ports: [{ containerPort: 8080 }, { containerPort: 7270 }]
           env:
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
