@@ -62,8 +62,12 @@ final class Grid implements AutoCloseable {
 
     /** Waits until those who leave have closed their ports for clients, as they do once the others can do without them. */
     void awaitClosed() throws InterruptedException {
+        long end = System.nanoTime() + WHOLE_WITHIN.toNanos();
         for (Victim node : leaving) {
             while (NodeHttp.get(node.sync(), "/health/live").isPresent()) {
+                if (System.nanoTime() > end) {
+                    throw new IllegalStateException(node + " has not left after " + WHOLE_WITHIN);
+                }
                 Thread.sleep(POLL_MS);
             }
         }

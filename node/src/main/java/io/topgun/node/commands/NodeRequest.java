@@ -71,7 +71,7 @@ record NodeRequest(String method, URI url, Duration patience) {
             System.err.println("Set TOPGUN_TOKEN to one of the node's topgun.auth.tokens.");
         }
         if (System.out.checkError()) {
-            System.err.print("The output cannot be written: " + answer.body());
+            System.err.println("The output cannot be written.");
             return 1;
         }
         return isGiven ? 0 : 1;
