@@ -218,6 +218,7 @@ export class TopGunClient implements Client {
 
   async forget(): Promise<void> {
     this.#isForgetting = true;
+    showNeverAgain();
     await this.close();
     try {
       await this.#storage.forget();
@@ -228,6 +229,7 @@ export class TopGunClient implements Client {
   }
 
   #onForgotten(): void {
+    showNeverAgain();
     void this.close();
     const error = new TopGunError('FORGOTTEN', 'forget() was called');
     this.#sender.forget(error);
@@ -359,7 +361,7 @@ export class TopGunClient implements Client {
   };
   /** Safari alone keeps a page that holds locks for the Back button. Others have its writes by then, and what they told it is lost. */
   readonly #onShown = (event: Event): void => {
-    if ((event as PageTransitionEvent).persisted && this.storage !== 'memory') location.reload();
+    if (this.storage !== 'memory') reloadIfKept(event);
   };
 
   #listenToPage(action: 'addEventListener' | 'removeEventListener'): void {
@@ -369,4 +371,13 @@ export class TopGunClient implements Client {
     globalThis.window?.[action]('pagehide', this.#onLeaving);
     globalThis.window?.[action]('pageshow', this.#onShown);
   }
+}
+
+/** Without a socket and locks any browser keeps the page for the Back button, and would show the next person what it showed. */
+function showNeverAgain(): void {
+  globalThis.window?.addEventListener('pageshow', reloadIfKept);
+}
+
+function reloadIfKept(event: Event): void {
+  if ((event as PageTransitionEvent).persisted) location.reload();
 }

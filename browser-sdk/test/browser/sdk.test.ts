@@ -170,6 +170,20 @@ describe('tabs of one browser', () => {
     expect(await connect(page)).toEqual(['a']);
   });
 
+  it('load anew when they are shown again behind a logout, in the tab that asked and in others', async () => {
+    const pages = [await openPage(), await openPage()] as const;
+    for (const page of pages) await writeOffline(page, 'a');
+    await pages[0].evaluate(() => fixture.client?.forget());
+    for (const page of pages) {
+      await page.waitForFunction(() => fixture.client?.connection.error?.code === 'FORGOTTEN');
+      const loading = page.waitForEvent('load');
+      await page.evaluate(() => {
+        dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }));
+      });
+      await loading;
+    }
+  });
+
   it('take over what a closed tab has left, but not what a live one will send', async () => {
     const [closed, alive] = [await openPage(), await openPage()];
     // As in the background, so that it does not take over in its first second what the third one is to.
