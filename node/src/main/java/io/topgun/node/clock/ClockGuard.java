@@ -7,15 +7,22 @@ import java.util.Optional;
  * refuse good ones, have clients stamp them anew with the wrong time, and drop tombstones too early.
  *
  * <p>It knows a clock that has changed, and one that was wrong from the start where another node tells the time. Judging is cheap and safe
- * for use by threads.
+ * for use by threads; one at a time follows and compares.
  */
 final class ClockGuard {
+    /** For how long a clock that had not stepped is doubted on the word of another node, which is asked every second. */
+    private static final long DOUBTED_MS = 10_000;
+
     private final long stepMaxMs;
     private final long behindMaxMs;
     /** Wall clock less steady time when they were last found in step. */
     private volatile long offsetMs;
 
     private volatile boolean isTold;
+    private Optional<Doubt> doubt = Optional.empty();
+
+    /** The offset to go back to, and the steady time at which. */
+    private record Doubt(long offsetMs, long untilMs) {}
 
     ClockGuard(ClockSettings settings, long wallMs, long steadyMs) {
         stepMaxMs = settings.stepMax().toMillis();
@@ -42,15 +49,23 @@ final class ClockGuard {
     void follow(long wallMs, long steadyMs) {
         if (!hasStepped(wallMs, steadyMs)) {
             offsetMs = wallMs - steadyMs;
+            doubt = Optional.empty();
+        } else if (doubt.isPresent() && steadyMs >= doubt.get().untilMs()) {
+            offsetMs = doubt.get().offsetMs();
+            isTold = false;
+            doubt = Optional.empty();
         }
     }
 
     /**
      * A node that has run for longer says that it is this time. The clock counts as right if it agrees, though it has stepped; else as one that
-     * has stepped away from that.
+     * has stepped away from that: for good if it starts or has stepped, else for a while.
      */
-    void compare(long otherMs, long wallMs, long steadyMs) {
+    void compare(long otherMs, long wallMs, long steadyMs, boolean isStarting) {
         isTold = Math.abs(wallMs - otherMs) > stepMaxMs;
+        boolean isForAWhile = isTold && !isStarting && (doubt.isPresent() || !hasStepped(wallMs, steadyMs));
+        long ownMs = doubt.map(Doubt::offsetMs).orElse(offsetMs);
+        doubt = isForAWhile ? Optional.of(new Doubt(ownMs, steadyMs + DOUBTED_MS)) : Optional.empty();
         if (isTold || hasStepped(wallMs, steadyMs)) {
             offsetMs = (isTold ? otherMs : wallMs) - steadyMs;
         }

@@ -58,13 +58,13 @@ public final class NodeClock {
      * Another node, which has run for so long, has just said that it is this time. Of two that disagree the older one is right: who joins a
      * cluster with a wrong clock would else have its writes win everywhere, and all others take theirs for the one that is behind.
      *
-     * <p>Only a node that starts, or whose clock has stepped, takes the time from another: one clock that is found wrong later must not stop all.
-     * Who is only behind what was written may be right, and would not be again once the one whose clock ran ahead is gone.
+     * <p>Only a node that starts, or has no clock to trust, takes the time from another: one clock that is found wrong later must not stop all.
      * Who was told that it is wrong believes any that can be trusted, for the one that told it may have been the wrong one, and mended since.
+     * Who was only behind what was written believes for as long as it is told: the other one may have drifted ahead, and be gone.
      */
-    public void compare(long otherMs, long otherAgeMs, boolean isStarting) {
-        if ((isStarting || hasStepped()) && otherAgeMs > (guard.isTold() ? 0 : runMs())) {
-            guard.compare(otherMs, wallMs.getAsLong(), steadyMs.getAsLong());
+    public synchronized void compare(long otherMs, long otherAgeMs, boolean isStarting) {
+        if ((isStarting || fault().isPresent()) && otherAgeMs > (guard.isTold() ? 0 : runMs())) {
+            guard.compare(otherMs, wallMs.getAsLong(), steadyMs.getAsLong(), isStarting);
         }
     }
 

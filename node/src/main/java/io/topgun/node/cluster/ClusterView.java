@@ -93,7 +93,7 @@ public record ClusterView(
 
     /**
      * Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has.
-     * Not of one whose store has failed: it takes no removals either, and would stay full.
+     * Not of one that leaves and takes no writes, as behind a failure of its store: it takes no removals either, and would stay full.
      */
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations

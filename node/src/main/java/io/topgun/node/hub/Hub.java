@@ -308,7 +308,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         long nowMs = ports.nowMs().getAsLong();
         settle(); // maps that nobody wants any more
         uplinks.tick();
-        if (ports.clock().hasStepped()) {
+        if (ports.clock().fault().isPresent()) {
             uplinks.askTheTime(view.nodes()); // the one that was wrong may have started again
         }
         downlinks.forgetTheSilent(nowMs);

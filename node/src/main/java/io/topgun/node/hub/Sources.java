@@ -58,7 +58,7 @@ public final class Sources {
                 .toList();
     }
 
-    /** Reachable others: those that stay and take writes first, those that are live before the rest, and among equals each node another one first. */
+    /** Reachable others, those whose disks hang last: those that stay and take writes first, those that are live before the rest, and among equals each node another one first. */
     private static List<NodeInfo> ranked(ClusterView view, int partition, Predicate<ReplicaState> wanted) {
         List<NodeInfo> nodes = new ArrayList<>(2);
         for (NodeInfo node : view.nodes()) {

@@ -115,9 +115,33 @@ class NodeClockTest {
     @Test
     void shouldTrustItselfAgainOnceAnOlderNodeIsGoneWhoseClockDriftedAhead() {
         clock.observe(START + 120_000);
-        clock.compare(START + 120_000, 1, false);
-        pass(90_000);
+        for (int i = 0; i < 20; i++) {
+            clock.compare(wallMs + 120_000, Long.MAX_VALUE, false);
+            pass(1_000);
+            assertEquals(wallMs + 120_000, clock.nowMs(), "its clients are told the time of that one");
+        }
+        pass(10_000);
+        assertTrue(clock.fault().orElseThrow().contains("behind the newest write"));
+        pass(60_000);
         assertEquals(Optional.empty(), clock.fault());
+    }
+
+    @Test
+    void shouldNotTrustAClockThatHasSteppedWhileItWasDoubted() {
+        clock.observe(START + 120_000);
+        clock.compare(START + 120_000, 1, false);
+        wallMs += 86_400_000;
+        pass(100_000);
+        pass(1_000);
+        assertTrue(clock.fault().orElseThrow().contains("it stepped by 86400 s"));
+    }
+
+    @Test
+    void shouldGoOnDoubtingAClockThatWasWrongFromTheStart() {
+        clock.compare(START - 3_600_000, 1, true);
+        clock.compare(START - 3_600_000, 1, false);
+        pass(100_000);
+        assertTrue(clock.hasStepped());
     }
 
     @Test

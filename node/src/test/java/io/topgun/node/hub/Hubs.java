@@ -120,7 +120,7 @@ final class Hubs {
     final class Host implements Directory, Here, Peers {
         final NodeId id;
         final InHand inHand = new InHand();
-        final SourceBoard board = new SourceBoard();
+        SourceBoard board = new SourceBoard();
         NodeClock clock;
         private final long storeId;
         private final Map<Integer, Object> held = new HashMap<>();
@@ -150,6 +150,7 @@ final class Hubs {
         /** Starts again, with a clock that is right. */
         void restart() {
             clock = clock(0);
+            board = new SourceBoard();
             start();
         }
 
