@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.hub.Sources;
@@ -224,9 +225,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     private Optional<NodeId> next(InFlight one) {
         Optional<NodeId> spared = Optional.empty();
         for (NodeId node : writers.computeIfAbsent(one.partition, partition -> Sources.writers(view, partition))) {
-            if (one.tried.contains(node)
-                    || ports.peers().delay(node).msFor(one.apply.bytes()) >= givenUpAfterMs()
-                    || isBetterElsewhere(one, node)) {
+            if (one.tried.contains(node) || delayMs(one, node) >= givenUpAfterMs() || isBetterElsewhere(one, node)) {
                 continue;
             }
             if (!laggards.isSpared(mark(node), one.sentMs)) {
@@ -235,6 +234,12 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             spared = spared.isPresent() ? spared : Optional.of(node);
         }
         return spared;
+    }
+
+    /** What is large is sent once in any case: its lane may be behind only on the way back, which the answer does not take. */
+    private long delayMs(InFlight one, NodeId node) {
+        Delay delay = ports.peers().delay(node);
+        return one.sends == 0 ? delay.ordinaryMs() : delay.msFor(one.apply.bytes());
     }
 
     /** Whether another node still copies, and live ones could judge an update or a touch in its place. */

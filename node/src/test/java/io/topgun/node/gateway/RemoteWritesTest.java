@@ -44,11 +44,16 @@ class RemoteWritesTest extends PassedWrites {
     }
 
     @Test
-    void shouldPutNothingLargeOnALaneThatWouldKeepItUntilItIsGivenUp() {
-        List.of("live1", "live2").forEach(node -> delays.put(node, new Delay(0, 6 * TIMEOUT_MS)));
+    void shouldPutWhatIsLargeOnceOnlyOnLanesThatAreFarBehind() {
+        List.of("live1", "live2", "new").forEach(node -> delays.put(node, new Delay(0, 6 * TIMEOUT_MS)));
         byte[] large = new CborWriter().text("x".repeat(220_000)).toByteArray();
         send(FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[] {"f"}, large));
-        assertEquals(List.of("new"), to());
+        for (int i = 0; i < 5; i++) {
+            tick(TIMEOUT_MS);
+        }
+        assertEquals(1, sent.size());
+        answer(sent.getFirst(), Level.REPLICATED);
+        assertEquals(List.of(), codes());
     }
 
     @Test
