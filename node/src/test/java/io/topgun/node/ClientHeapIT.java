@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,13 +77,18 @@ class ClientHeapIT {
                 useUpTheHeap();
             }
             CompletableFuture.allOf(writes).get(WITHIN_S, SECONDS);
-            await().atMost(WITHIN_S, SECONDS)
+            patiently()
                     .until(() -> IntStream.range(0, KEYS)
                             .allMatch(key -> read.get("k" + key).equals(Optional.of(round))));
             AtomicBoolean isTold = new AtomicBoolean();
             read.subscribe(changes -> isTold.set(true));
             written.set("last", round).get(WITHIN_S, SECONDS);
-            await().atMost(WITHIN_S, SECONDS).untilTrue(isTold);
+            patiently().untilTrue(isTold);
+        }
+
+        /** A thread that has met the error may end with it only now, which is no failure of who waits. */
+        private static ConditionFactory patiently() {
+            return await().dontCatchUncaughtExceptions().atMost(WITHIN_S, SECONDS);
         }
 
         private static void useUpTheHeap() {
