@@ -18,16 +18,16 @@ final class Troubles {
     private static final Logger LOG = LoggerFactory.getLogger(Troubles.class);
 
     /** The worst first. */
-    private enum Kind {
+    enum Kind {
         BROKEN_DISK,
-        WRONG_CLOCK,
         HANGING_DISK,
+        WRONG_CLOCK,
         CONGESTION,
         NONE
     }
 
     /** The words of a wrong clock change all the time, so it is by its kind that one is news. */
-    private record Trouble(Kind kind, String why) {}
+    record Trouble(Kind kind, String why) {}
 
     private final RocksPersistence store;
     private final NodeClock clock;
@@ -78,18 +78,24 @@ final class Troubles {
         } else {
             whyWithoutClients = Optional.empty();
         }
-        Optional<Trouble> fault = health.failure()
-                .map(why -> new Trouble(Kind.BROKEN_DISK, why))
-                .or(() -> clock.fault().map(why -> new Trouble(Kind.WRONG_CLOCK, why)));
-        takesWrites = fault.isEmpty() && whyWithoutClients.isEmpty();
+        Optional<String> wrongClock = clock.fault();
+        takesWrites = health.failure().isEmpty() && wrongClock.isEmpty() && whyWithoutClients.isEmpty();
         if (!membership.isEnding()) {
-            tell(fault.orElseGet(() -> slowness(hangs, links)));
+            tell(worst(health.failure(), hangs, wrongClock, links));
         }
     }
 
-    private static Trouble slowness(boolean hangs, Congestion.Finding links) {
+    /** Only one is told. A wrong clock may last for days, and must not hide a disk that others would wait for. */
+    static Trouble worst(
+            Optional<String> brokenDisk, boolean hangs, Optional<String> wrongClock, Congestion.Finding links) {
+        if (brokenDisk.isPresent()) {
+            return new Trouble(Kind.BROKEN_DISK, brokenDisk.get());
+        }
         if (hangs) {
             return new Trouble(Kind.HANGING_DISK, NodeInfo.HANGS);
+        }
+        if (wrongClock.isPresent()) {
+            return new Trouble(Kind.WRONG_CLOCK, wrongClock.get());
         }
         return links == Congestion.Finding.NONE
                 ? new Trouble(Kind.NONE, "")

@@ -34,12 +34,12 @@ final class ClockGuard {
     Optional<String> fault(long wallMs, long steadyMs, long newestMs) {
         if (hasStepped(wallMs, steadyMs)) {
             String by = isTold ? "it differs from that of another node by " : "it stepped by ";
-            return Optional.of("the clock is out of bounds: " + by + step(wallMs, steadyMs) / 1000 + " s, more than "
+            return Optional.of(NodeClock.OUT_OF_BOUNDS + by + step(wallMs, steadyMs) / 1000 + " s, more than "
                     + stepMaxMs / 1000 + " s");
         }
         long behind = newestMs - wallMs;
         if (behind > behindMaxMs) {
-            return Optional.of("the clock is out of bounds: it is " + behind / 1000
+            return Optional.of(NodeClock.OUT_OF_BOUNDS + "it is " + behind / 1000
                     + " s behind the newest write, more than " + behindMaxMs / 1000 + " s");
         }
         return Optional.empty();

@@ -9,6 +9,9 @@ import org.slf4j.LoggerFactory;
 
 /** The node's wall clock, watched. */
 public final class NodeClock {
+    /** What each {@link #fault} begins with. Other nodes know it by that, also those of another version. */
+    public static final String OUT_OF_BOUNDS = "the clock is out of bounds: ";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeClock.class);
 
     private final LongSupplier wallMs;

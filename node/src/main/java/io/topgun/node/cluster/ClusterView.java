@@ -93,11 +93,11 @@ public record ClusterView(
 
     /**
      * Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has.
-     * Not of one that leaves and takes no writes, as behind a failure of its store: it takes no removals either, and would stay full.
+     * Not of one whose disk has failed or hangs: it takes no removals either, and what waits for that disk may be what fills it.
      */
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations
-            if (node.isFull() && !(node.isLeaving() && node.isFaulty())) {
+            if (node.isFull() && !node.hasFailed() && !node.hangs()) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.clock.NodeClock;
 import java.util.Objects;
 
 /**
@@ -49,6 +50,11 @@ public record NodeInfo(
     /** Whether something is wrong with its disk or its clock. */
     public boolean isFaulty() {
         return !fault.isEmpty() && !fault.equals(CONGESTED);
+    }
+
+    /** Whether it leaves with a disk that takes nothing, as one does whose store has failed. With a wrong clock it keeps up until it goes. */
+    boolean hasFailed() {
+        return isLeaving && isFaulty() && !fault.startsWith(NodeClock.OUT_OF_BOUNDS);
     }
 
     /** Whether its store was made at this start and is still empty: what was at its address before is lost. */

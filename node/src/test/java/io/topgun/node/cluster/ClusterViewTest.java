@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
+import io.topgun.node.clock.NodeClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,10 @@ class ClusterViewTest {
         NodeInfo leaving = node("other").full(true).leaving();
         assertTrue(new ClusterView(self.id(), List.of(self, leaving)).isFull());
         assertFalse(new ClusterView(self.id(), List.of(self, leaving.fault("the disk is full"))).isFull());
+        assertTrue(new ClusterView(self.id(), List.of(self, leaving.fault(NodeClock.OUT_OF_BOUNDS))).isFull());
+        assertFalse(new ClusterView(
+                        self.id(), List.of(self, node("other").full(true).fault(NodeInfo.HANGS)))
+                .isFull());
     }
 
     @Test
