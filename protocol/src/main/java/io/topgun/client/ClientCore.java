@@ -43,7 +43,6 @@ final class ClientCore implements Connection.Owner {
     private static final int SUBSCRIBE_BYTES_MAX = 10_240;
 
     private static final long TICK_MS = 250;
-    private static final long LOOK_AFTER_MS = 5;
     private static final long LOCK_LEASE_MS = 15_000;
 
     private final ClientSettings settings;
@@ -368,18 +367,8 @@ final class ClientCore implements Connection.Owner {
         }
     }
 
-    /** Gives the server as long as any answer may take to have what was written until now, at the level wanted or below it. */
     void awaitWrites() {
-        long startMs = elapsedMs.getAsLong();
-        List<PendingOp> written = turns.call(() -> List.copyOf(sender.waiting()));
-        try {
-            while (turns.call(() -> link.isPromising() && written.stream().anyMatch(PendingOp::isToBeTaken))
-                    && elapsedMs.getAsLong() - startMs < Heartbeat.ANSWER_WITHIN_MS) {
-                Thread.sleep(LOOK_AFTER_MS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // who interrupts wants no more waiting
-        }
+        new LastWrites(turns, link, sender).await(elapsedMs);
     }
 
     void close() {

@@ -50,6 +50,8 @@ final class Link implements Connection.Owner {
     /** Whether it has come to the end of the addresses since it was live. */
     private boolean hasTriedAll;
 
+    private boolean isOwedARound;
+
     /** Whether the next connection is about to be opened. */
     private boolean isDue;
 
@@ -77,6 +79,19 @@ final class Link implements Connection.Owner {
         if (!closed) {
             connection = next();
             connection.open(addresses.current());
+        }
+    }
+
+    /** Goes through the addresses once more without a pause: a node may be back, and the pause last for half a minute. */
+    void tryAgain() {
+        hasTriedAll = false;
+        isOwedARound = true; // the one under way may have begun before it was
+        openIfDue();
+    }
+
+    private void openIfDue() {
+        if (isDue) {
+            open();
         }
     }
 
@@ -172,9 +187,11 @@ final class Link implements Connection.Owner {
         }
         boolean hasNext = (connection.wasSentAway() && addresses.stay()) || addresses.next();
         wasUnreached &= hasNext;
-        hasTriedAll |= !hasNext;
-        long waitMs = hasNext ? random.nextInt(HOP_JITTER_MS) : BackOff.retryMs(attempt++, random.nextDouble());
-        turns.later(waitMs, this::open);
+        boolean goesOn = hasNext || isOwedARound;
+        isOwedARound &= hasNext;
+        hasTriedAll |= !goesOn;
+        long waitMs = goesOn ? random.nextInt(HOP_JITTER_MS) : BackOff.retryMs(attempt++, random.nextDouble());
+        turns.later(waitMs, this::openIfDue);
         isDue = true;
         LOG.log(isNews ? Level.INFO : Level.DEBUG, "No connection to {0}: {1}", lost, why);
     }

@@ -61,6 +61,8 @@ public final class LiveMap<T> extends Live<T> {
      * as {@link Level#PERSISTED}. For who holds a {@linkplain FencedLock lock} and writes back what was read, changed. As locks it
      * needs one of the nodes' own tokens. While a replica of the entry does not answer it waits, as for a node that was killed to be given up,
      * and fails with {@code NOT_PERSISTED} after 20 s.
+     *
+     * <p>Own writes that are not acknowledged lie over it. Of a selection it is empty also for an entry that is not selected.
      */
     public CompletableFuture<Optional<T>> fetch(String key) {
         return client.fetch(this, key).thenApply(entry -> get(key, entry));
@@ -109,7 +111,10 @@ public final class LiveMap<T> extends Live<T> {
 
     /**
      * Changes some fields of an object, and leaves the others to whoever writes them. What a field holds is replaced as a whole. Shows
-     * nothing until there is an object. Fails with {@code INVALID_VALUE} if that would be of this map's type no more.
+     * nothing until there is an object. Fails with {@code INVALID_VALUE} if the entry is here, and would be of this map's type no more.
+     *
+     * <p>Names and values are those of JSON, here and in a selection: a field goes by its {@code @JsonProperty}, and its {@code @JsonFormat}
+     * or {@code @JsonSerialize} is not applied.
      */
     public CompletableFuture<Level> update(String key, Map<String, ?> fields) {
         return attempt(

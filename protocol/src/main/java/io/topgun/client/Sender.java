@@ -279,6 +279,11 @@ final class Sender {
         });
     }
 
+    /** Whether the server may still do more for it than it has. */
+    boolean isToBeConfirmed(PendingOp op) {
+        return op.isToBeTaken() || (op.state == State.ACCEPTED && canReachLevel());
+    }
+
     private boolean canReachLevel() {
         return level.compareTo(highest) <= 0;
     }

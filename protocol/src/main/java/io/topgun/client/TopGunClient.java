@@ -134,8 +134,8 @@ public final class TopGunClient implements AutoCloseable {
 
     /**
      * Releases the locks and ends the connection, once the server has acknowledged what was written. For that it waits 10 s at most, no
-     * longer once it is interrupted, and not at all while it has found no node to be there: then the futures of the others fail with
-     * {@code NOT_PERSISTED}, and the log tells how many they are.
+     * longer once it is interrupted, and only until it has asked all nodes once more in vain: then the futures of the others fail with
+     * {@code NOT_PERSISTED}, though a node may have some of them, and the log tells how many they are.
      */
     @Override
     public void close() {

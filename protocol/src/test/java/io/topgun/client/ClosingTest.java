@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,10 +20,12 @@ import io.topgun.protocol.Run;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of writes for which nobody waits before the client is closed. */
@@ -32,14 +35,20 @@ class ClosingTest {
 
     /** Greets whoever connects, and acknowledges what is written if it is one that does. */
     private static void serve(FramePeer peer, boolean acknowledges) {
+        serve(peer, Level.PERSISTED, acknowledges ? Stream.generate(() -> Level.PERSISTED) : Stream.empty());
+    }
+
+    /** The same with the levels that it has reached, frame by frame. */
+    private static void serve(FramePeer peer, Level highest, Stream<Level> reached) {
+        Iterator<Level> levels = reached.iterator();
         Thread.ofPlatform().daemon().start(() -> {
             try {
                 while (true) {
                     for (Message message : MessageCodec.decode(peer.nextFrame(), Limits.defaults())) {
                         if (message instanceof Message.Hello) {
-                            peer.send(BINARY, MessageCodec.encode(welcome()));
-                        } else if (message instanceof Message.Ops ops && acknowledges) {
-                            peer.send(BINARY, MessageCodec.encode(ack(ops)));
+                            peer.send(BINARY, MessageCodec.encode(welcome(highest)));
+                        } else if (message instanceof Message.Ops ops && levels.hasNext()) {
+                            peer.send(BINARY, MessageCodec.encode(ack(ops, levels.next())));
                         }
                     }
                 }
@@ -49,15 +58,14 @@ class ClosingTest {
         });
     }
 
-    private static Message welcome() {
+    private static Message welcome(Level highest) {
         long nowMs = System.currentTimeMillis();
-        return new Message.Welcome(
-                3, nowMs, "n", Partitions.COUNT, Level.PERSISTED, Level.PERSISTED, Limits.defaults());
+        return new Message.Welcome(3, nowMs, "n", Partitions.COUNT, highest, highest, Limits.defaults());
     }
 
-    private static Message ack(Message.Ops message) {
+    private static Message ack(Message.Ops message, Level level) {
         List<Run> runs = Run.of(message.ops().stream().mapToLong(Op::id).toArray());
-        return new Message.Ack(Level.PERSISTED, runs, List.of(), System.currentTimeMillis());
+        return new Message.Ack(level, runs, List.of(), System.currentTimeMillis());
     }
 
     private static TopGunClient connect(int port) {
@@ -95,6 +103,36 @@ class ClosingTest {
                     ClientSettings.of("http://127.0.0.1:" + peer.port()).withAck(Level.REPLICATED));
             var unused = client.getMap("m", Integer.class).set("a", 1);
             assertTimeout(SOON, client::close);
+        }
+    }
+
+    @Test
+    void shouldWaitForALevelThatTheServerReachesLate() throws Exception {
+        try (FramePeer peer = new FramePeer()) {
+            serve(peer, Level.REPLICATED, Stream.of(Level.PERSISTED, Level.REPLICATED));
+            TopGunClient client = connect(peer.port());
+            CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
+            client.close();
+            assertEquals(Level.REPLICATED, write.get(10, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void shouldTryOnceMoreWhenTheNodeMayBeBack() throws Exception {
+        TopGunClient client;
+        int port;
+        try (FramePeer first = new FramePeer()) {
+            serve(first, true);
+            port = first.port();
+            client = connect(port);
+            await().until(client::isConnected);
+        }
+        await().until(() -> !client.isConnected());
+        CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
+        try (FramePeer back = new FramePeer(port)) {
+            serve(back, true);
+            client.close();
+            assertEquals(Level.PERSISTED, write.get(10, TimeUnit.SECONDS));
         }
     }
 

@@ -19,10 +19,15 @@ import java.util.concurrent.CompletableFuture;
 public final class FramePeer implements AutoCloseable {
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-    private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    private final ServerSocket server;
     private final CompletableFuture<Socket> accepted = new CompletableFuture<>();
 
     public FramePeer() throws IOException {
+        this(0);
+    }
+
+    public FramePeer(int port) throws IOException {
+        server = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
         // Of a virtual thread that accepts, the server would go on listening until that runs again.
         Thread.ofPlatform().daemon().start(() -> {
             try {

@@ -1,0 +1,31 @@
+package io.topgun.client;
+
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** What a client has written when it is to be closed, which has nowhere else to keep it. */
+record LastWrites(Turns turns, Link link, Sender sender) {
+    private static final long LOOK_AFTER_MS = 5;
+
+    /** Gives the nodes as long as any answer may take to have them, at the level wanted if they can reach that. */
+    void await(LongSupplier elapsedMs) {
+        long startMs = elapsedMs.getAsLong();
+        List<PendingOp> written = turns.call(this::hurry);
+        try {
+            while (turns.call(() -> link.isPromising() && written.stream().anyMatch(sender::isToBeConfirmed))
+                    && elapsedMs.getAsLong() - startMs < Heartbeat.ANSWER_WITHIN_MS) {
+                Thread.sleep(LOOK_AFTER_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // who interrupts wants no more waiting
+        }
+    }
+
+    private List<PendingOp> hurry() {
+        List<PendingOp> written = List.copyOf(sender.waiting());
+        if (!written.isEmpty()) {
+            link.tryAgain();
+        }
+        return written;
+    }
+}
