@@ -10,8 +10,8 @@ import java.util.Optional;
  * for use by threads; one at a time follows and compares.
  */
 final class ClockGuard {
-    /** For how long a clock that had not stepped is doubted on the word of another node, which is asked every second. */
-    private static final long DOUBTED_MS = 10_000;
+    /** For how long a clock that had not stepped is doubted on the word of another node: longer than that takes to restart. */
+    private static final long DOUBTED_MS = 60_000;
 
     private final long stepMaxMs;
     private final long behindMaxMs;

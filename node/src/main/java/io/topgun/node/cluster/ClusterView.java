@@ -93,11 +93,14 @@ public record ClusterView(
 
     /**
      * Whether some node's memory has no room for more entries. Shares are even, so the others will be full soon, or are given what it has.
-     * Not of one whose disk has failed or hangs: it takes no removals either, and what waits for that disk may be what fills it.
+     * Not of one whose disk has failed, or of another whose disk hangs: it takes no removals either, and what waits for that disk may be
+     * what fills it. The own disk may be only slow, and go on taking entries.
      */
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations
-            if (node.isFull() && !node.hasFailed() && !node.hangs()) {
+            if (node.isFull()
+                    && !node.hasFailed()
+                    && (!node.hangs() || node.id().equals(self))) {
                 return true;
             }
         }

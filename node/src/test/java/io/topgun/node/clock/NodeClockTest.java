@@ -120,9 +120,11 @@ class NodeClockTest {
             pass(1_000);
             assertEquals(wallMs + 120_000, clock.nowMs(), "its clients are told the time of that one");
         }
-        pass(10_000);
+        pass(58_000);
+        assertTrue(clock.hasStepped(), "it may only be restarting");
+        pass(1_000);
         assertTrue(clock.fault().orElseThrow().contains("behind the newest write"));
-        pass(60_000);
+        pass(11_000);
         assertEquals(Optional.empty(), clock.fault());
     }
 

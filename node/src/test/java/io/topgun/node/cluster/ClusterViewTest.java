@@ -45,9 +45,9 @@ class ClusterViewTest {
         assertTrue(new ClusterView(self.id(), List.of(self, leaving)).isFull());
         assertFalse(new ClusterView(self.id(), List.of(self, leaving.fault("the disk is full"))).isFull());
         assertTrue(new ClusterView(self.id(), List.of(self, leaving.fault(NodeClock.OUT_OF_BOUNDS))).isFull());
-        assertFalse(new ClusterView(
-                        self.id(), List.of(self, node("other").full(true).fault(NodeInfo.HANGS)))
-                .isFull());
+        NodeInfo hanging = node("other").full(true).fault(NodeInfo.HANGS);
+        assertFalse(new ClusterView(self.id(), List.of(self, hanging)).isFull());
+        assertTrue(new ClusterView(hanging.id(), List.of(self, hanging)).isFull());
     }
 
     @Test
