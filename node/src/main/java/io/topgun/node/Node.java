@@ -320,9 +320,10 @@ final class Node {
     /** Two nodes with one store would take each other's positions for their own, and show clients a part of what there is. */
     private void refuseTwin() {
         directory.view().twin().ifPresent(node -> {
-            throw new SettingsException("the store is a copy of that of "
-                    + node.id().hostPort()
-                    + ", which runs. Say so by touch DATA/store/restored, or start with an empty directory");
+            throw new SettingsException(
+                    "the store is a copy of that of "
+                            + node.id().hostPort()
+                            + ", which runs. Say so by cp DATA/store/synced DATA/store/restored, or start with an empty directory");
         });
     }
 
