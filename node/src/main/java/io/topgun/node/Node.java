@@ -323,7 +323,7 @@ final class Node {
             throw new SettingsException(
                     "the store is a copy of that of "
                             + node.id().hostPort()
-                            + ", which runs. Say so by cp DATA/store/synced DATA/store/restored, or start with an empty directory");
+                            + ", which runs. Say so by cp -p DATA/store/synced DATA/store/restored, or start with an empty directory");
         });
     }
 

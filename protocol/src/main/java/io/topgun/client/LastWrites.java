@@ -24,6 +24,7 @@ record LastWrites(Turns turns, Link link, Sender sender) {
     private List<PendingOp> hurry() {
         List<PendingOp> written = List.copyOf(sender.waiting());
         if (!written.isEmpty()) {
+            sender.repeatAccepted();
             link.tryAgain();
         }
         return written;

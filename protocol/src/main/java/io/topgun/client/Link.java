@@ -85,7 +85,8 @@ final class Link implements Connection.Owner {
     /** Goes through the addresses once more without a pause: a node may be back, and the pause last for half a minute. */
     void tryAgain() {
         hasTriedAll = false;
-        isOwedARound = true; // the one under way may have begun before it was
+        attempt = 0; // so that one that is silent does not take all the time
+        isOwedARound = !isDue; // what is under way may have begun before it was
         openIfDue();
     }
 

@@ -289,7 +289,7 @@ final class Sender {
     }
 
     /** Sends again what was taken below the level wanted, if this server can do better. */
-    private void repeatAccepted() {
+    void repeatAccepted() {
         if (canReachLevel()) {
             all(op -> op.state == State.ACCEPTED).forEach(outbox::release);
         }

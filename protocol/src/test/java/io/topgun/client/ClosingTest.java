@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -52,7 +53,7 @@ class ClosingTest {
                         }
                     }
                 }
-            } catch (IOException | ProtocolException e) {
+            } catch (IOException | ProtocolException | CompletionException e) {
                 // The client has closed.
             }
         });
