@@ -241,7 +241,8 @@ final class Connection implements WireClient.Listener {
         owner.onRefused(new ProtocolException(code, text));
     }
 
-    private void lose(String why) {
+    /** Ends it, and tells its owner; nothing if it is over. */
+    void lose(String why) {
         if (state == State.OVER) {
             return;
         }

@@ -50,7 +50,10 @@ final class Link implements Connection.Owner {
     /** Whether it has come to the end of the addresses since it was live. */
     private boolean hasTriedAll;
 
+    /** Whether it begins with the first address again at once when it has come to the last. */
     private boolean isOwedARound;
+
+    private long openedMs;
 
     /** Whether the next connection is about to be opened. */
     private boolean isDue;
@@ -77,6 +80,7 @@ final class Link implements Connection.Owner {
     void open() {
         isDue = false;
         if (!closed) {
+            openedMs = elapsedMs.getAsLong();
             connection = next();
             connection.open(addresses.current());
         }
@@ -86,7 +90,7 @@ final class Link implements Connection.Owner {
     void tryAgain() {
         hasTriedAll = false;
         attempt = 0; // so that one that is silent does not take all the time
-        isOwedARound = !isDue; // what is under way may have begun before it was
+        isOwedARound = !isDue || addresses.hasTried(); // a round that is under way may have passed it before it was
         openIfDue();
     }
 
@@ -123,6 +127,9 @@ final class Link implements Connection.Owner {
     /** Looks at the time, several times a second. */
     void tick() {
         connection.tick();
+        if (keepsOthersWaiting()) {
+            connection.lose("no answer");
+        }
         if (connection.isOver() && !isDue && !closed) {
             goOn("an error while it ended"); // as when the application had used up the heap
         }
@@ -130,6 +137,14 @@ final class Link implements Connection.Owner {
             attempt = 0;
             addresses.settle();
         }
+    }
+
+    /** The last address of a round, and any of a later one, has as long as a client that is closed waits for all. */
+    private boolean keepsOthersWaiting() {
+        return isOwedARound
+                && !live
+                && addresses.known().size() > 1
+                && elapsedMs.getAsLong() - openedMs >= HOP_AFTER_MS;
     }
 
     void close() {

@@ -69,6 +69,11 @@ public final class Addresses {
         return List.copyOf(known);
     }
 
+    /** Whether it has gone on from some in this round. */
+    public boolean hasTried() {
+        return !tried.isEmpty();
+    }
+
     public boolean hasUntried() {
         return all().stream().anyMatch(uri -> !uri.equals(current) && !tried.contains(uri));
     }

@@ -20,6 +20,7 @@ import io.topgun.protocol.Run;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -110,7 +111,10 @@ class ClosingTest {
     @Test
     void shouldWaitForALevelThatTheServerReachesLate() throws Exception {
         try (FramePeer peer = new FramePeer()) {
-            serve(peer, Level.REPLICATED, Stream.of(Level.PERSISTED, Level.REPLICATED));
+            serve(
+                    peer,
+                    Level.REPLICATED,
+                    Stream.concat(Collections.nCopies(5, Level.PERSISTED).stream(), Stream.of(Level.REPLICATED)));
             TopGunClient client = connect(peer.port());
             CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
             client.close();
@@ -134,6 +138,24 @@ class ClosingTest {
             serve(back, true);
             client.close();
             assertEquals(Level.PERSISTED, write.get(10, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void shouldNotGiveAllOfItsTimeToASilentNodeWhileAnotherIsBack() throws Exception {
+        int port;
+        try (FramePeer gone = new FramePeer()) {
+            port = gone.port();
+        }
+        try (FramePeer silent = new FramePeer()) {
+            TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port, "http://127.0.0.1:" + silent.port());
+            silent.nextFrame(); // its greeting, which may take 10 s at the last address
+            CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
+            try (FramePeer back = new FramePeer(port)) {
+                serve(back, true);
+                assertTimeout(Duration.ofSeconds(8), client::close);
+                assertEquals(Level.PERSISTED, write.get(10, TimeUnit.SECONDS));
+            }
         }
     }
 
