@@ -1,7 +1,6 @@
 package io.topgun.node.gateway;
 
 import io.topgun.node.cluster.ClusterView;
-import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.hub.Sources;
@@ -94,6 +93,9 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         }
     }
 
+    /** What was put on a lane that is far behind, and by when it has left that. */
+    private record Trial(long tag, long untilMs) {}
+
     private final GridSettings settings;
     private final Ports ports;
     private final TimerScheduler<Command> timers;
@@ -103,6 +105,8 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     private final Map<Long, Long> heardMs = new HashMap<>();
     /** By the same marks: when the latest was sent of what a node has answered. */
     private final Map<Long, Long> reachedMs = new HashMap<>();
+    /** By the same marks, until they are answered. */
+    private final Map<Long, Trial> trials = new HashMap<>();
 
     private final Laggards laggards;
     private ClusterView view;
@@ -192,6 +196,9 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             one.tried.add(node);
             one.sends++;
             laggards.sent(mark(node), tag, one.sentMs);
+            if (isFarBehind(one, node)) {
+                trials.put(mark(node), new Trial(tag, one.sentMs + delayMs(one, node)));
+            }
             Apply apply = one.apply;
             ports.peers()
                     .tell(
@@ -221,14 +228,15 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         return Sources.liveWriters(view, one.partition) >= (one.apply.hasTouch() ? 1 : 2);
     }
 
-    /** The best that has not had them; one that lags only if all do, and none whose link would keep them until they are given up. */
+    /** The best that has not had them; one that lags only if all do, and one whose lane is far behind for a trial only. */
     private Optional<NodeId> next(InFlight one) {
         Optional<NodeId> spared = Optional.empty();
         for (NodeId node : writers.computeIfAbsent(one.partition, partition -> Sources.writers(view, partition))) {
-            if (one.tried.contains(node) || delayMs(one, node) >= givenUpAfterMs() || isBetterElsewhere(one, node)) {
+            boolean isFarBehind = isFarBehind(one, node);
+            if (one.tried.contains(node) || (isFarBehind && !mayTry(one, node)) || isBetterElsewhere(one, node)) {
                 continue;
             }
-            if (!laggards.isSpared(mark(node), one.sentMs)) {
+            if (!isFarBehind && !laggards.isSpared(mark(node), one.sentMs)) {
                 return Optional.of(node);
             }
             spared = spared.isPresent() ? spared : Optional.of(node);
@@ -236,10 +244,24 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         return spared;
     }
 
-    /** What is large is sent once in any case: its lane may be behind only on the way back, which the answer does not take. */
     private long delayMs(InFlight one, NodeId node) {
-        Delay delay = ports.peers().delay(node);
-        return one.sends == 0 ? delay.ordinaryMs() : delay.msFor(one.apply.bytes());
+        return ports.peers().delay(node).msFor(one.apply.bytes());
+    }
+
+    /** Whether their lane would keep them until they are given up. */
+    private boolean isFarBehind(InFlight one, NodeId node) {
+        return delayMs(one, node) >= givenUpAfterMs();
+    }
+
+    /**
+     * The lane of large messages may be behind only on the way back, which an answer does not take. One at a time finds that out: if it is
+     * the way there, what clients send again would keep it full for good.
+     */
+    private boolean mayTry(InFlight one, NodeId node) {
+        Trial last = trials.get(mark(node));
+        return one.sends == 0
+                && ports.peers().delay(node).ordinaryMs() < givenUpAfterMs()
+                && (last == null || one.sentMs >= last.untilMs());
     }
 
     /** Whether another node still copies, and live ones could judge an update or a touch in its place. */
@@ -251,6 +273,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         long tag = answer.tag() >>> NODE_BITS;
         heardMs.put(answer.tag() & NODE_MASK, ports.nowMs().getAsLong());
         laggards.answered(answer.tag() & NODE_MASK, tag);
+        trials.computeIfPresent(answer.tag() & NODE_MASK, (node, trial) -> trial.tag() == tag ? null : trial);
         InFlight one = inFlight.get(tag);
         if (one == null) {
             return; // somebody else was faster

@@ -46,14 +46,40 @@ class RemoteWritesTest extends PassedWrites {
     @Test
     void shouldPutWhatIsLargeOnceOnlyOnLanesThatAreFarBehind() {
         List.of("live1", "live2", "new").forEach(node -> delays.put(node, new Delay(0, 6 * TIMEOUT_MS)));
-        byte[] large = new CborWriter().text("x".repeat(220_000)).toByteArray();
-        send(FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[] {"f"}, large));
+        sendLarge();
         for (int i = 0; i < 5; i++) {
             tick(TIMEOUT_MS);
         }
         assertEquals(1, sent.size());
         answer(sent.getFirst(), Level.REPLICATED);
         assertEquals(List.of(), codes());
+    }
+
+    @Test
+    void shouldPutWhatIsLargeOnALaneThatIsFreeIfThereIsOne() {
+        List.of("live1", "live2").forEach(node -> delays.put(node, new Delay(0, 6 * TIMEOUT_MS)));
+        sendLarge();
+        assertEquals(List.of("new"), to());
+    }
+
+    @Test
+    void shouldHaveOneLargeWriteAtATimeOnALaneThatIsFarBehindThoughClientsSendAgain() {
+        List.of("live1", "live2", "new").forEach(node -> delays.put(node, new Delay(0, 20 * TIMEOUT_MS)));
+        for (int i = 0; i < 19; i++) {
+            sendLarge();
+            tick(TIMEOUT_MS);
+        }
+        assertEquals(3, sent.size());
+        answer(sent.getFirst(), Level.REPLICATED);
+        tick(0);
+        assertEquals(List.of(to().getFirst()), to().subList(3, sent.size()));
+        tick(2 * TIMEOUT_MS);
+        assertEquals(5, sent.size(), "the second has left its lane, or is lost");
+    }
+
+    private void sendLarge() {
+        byte[] large = new CborWriter().text("x".repeat(220_000)).toByteArray();
+        send(FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[] {"f"}, large));
     }
 
     @Test
