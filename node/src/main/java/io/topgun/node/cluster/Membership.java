@@ -121,10 +121,11 @@ public final class Membership {
                 || cluster.selfMember().status().equals(MemberStatus.down());
     }
 
-    /** Why this node is in no cluster yet, in words; empty if it is in one. */
+    /** Why this node is in no cluster, in words; empty if it is in one. */
     public Optional<String> whyNotJoined() {
+        boolean ends = CoordinatedShutdown.get(system).getShutdownReason().isPresent();
         return Cluster.get(system).selfMember().status().equals(MemberStatus.removed())
-                ? Optional.of("this node is in no cluster yet")
+                ? Optional.of(ends ? "this node ends" : "this node is in no cluster yet")
                 : Optional.empty();
     }
 
