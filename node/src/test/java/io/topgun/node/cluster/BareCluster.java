@@ -1,5 +1,8 @@
 package io.topgun.node.cluster;
 
+import static org.apache.pekko.remote.transport.ThrottlerTransportAdapter.blackholeThrottleMode;
+import static org.apache.pekko.remote.transport.ThrottlerTransportAdapter.sendDirection;
+import static org.apache.pekko.remote.transport.ThrottlerTransportAdapter.unthrottledThrottleMode;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -9,10 +12,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter.SetThrottle;
 
 /** Members with a node's settings and its rules of who stays, and nothing else of it; the first has the lowest address. */
 final class BareCluster implements AutoCloseable {
@@ -25,6 +31,7 @@ final class BareCluster implements AutoCloseable {
             pekko.coordinated-shutdown.phases.last-vote.timeout = 1h
             # As in a large cluster, where each sends heartbeats to some of the others.
             pekko.cluster.failure-detector.monitored-by-nr-of-members = 4
+            pekko.remote.artery.advanced.test-mode = on
             """;
 
     private final List<ActorSystem<Object>> nodes = new ArrayList<>();
@@ -32,15 +39,34 @@ final class BareCluster implements AutoCloseable {
     /** Returns when all are up. */
     void start(int count) {
         for (int number = 1; number <= count; number++) {
-            ActorSystem<Object> node = IslandsTest.system(number, 0, SETTINGS);
-            nodes.add(node);
-            Downing.start(node);
-            LastVote.keep(node);
-            Cluster.get(node)
-                    .manager()
-                    .tell(Join.create(Cluster.get(nodes.getFirst()).selfMember().address()));
+            join(add());
         }
         awaitOnly(0, count);
+    }
+
+    /** The index of one more node, which is no member yet. */
+    int add() {
+        ActorSystem<Object> node = IslandsTest.system(nodes.size() + 1, 0, SETTINGS);
+        nodes.add(node);
+        Downing.start(node);
+        LastVote.keep(node);
+        return nodes.size() - 1;
+    }
+
+    void join(int index) {
+        Cluster.get(nodes.get(index))
+                .manager()
+                .tell(Join.create(nodes.getFirst().address()));
+    }
+
+    /** Drops what one node sends to another, or no longer. */
+    void drop(int from, int to, boolean drops) {
+        ((RemoteActorRefProvider) ((ExtendedActorSystem) nodes.get(from).classicSystem()).provider())
+                .transport()
+                .managementCommand(new SetThrottle(
+                        nodes.get(to).address(),
+                        sendDirection(),
+                        drops ? blackholeThrottleMode() : unthrottledThrottleMode()));
     }
 
     /** Waits until the nodes from one index up to another are up, and know of no other. */

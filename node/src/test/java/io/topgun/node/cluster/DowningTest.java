@@ -22,6 +22,8 @@ class DowningTest {
     private static final long RESOLVER_MS = 7_000;
     /** Long enough for the next to have reported the one before, and too short for that one to be given up. */
     private static final long STAGGER_MS = 3_600;
+    /** More than a node may be silent that was heard before. */
+    private static final long FIRST_CONTACT_MS = 13_000;
 
     /** That of node 2. */
     private final Downing downing = new Downing(node(2), Duration.ofMillis(PATIENCE_MS));
@@ -117,6 +119,21 @@ class DowningTest {
     @Test
     void shouldNotGiveWayToAYoungerOneForItsLowerAddress() {
         assertEquals(List.of(1L), givenUpFirst(INDIRECT, JOINING));
+    }
+
+    /** Red with Pekko's own {@code expected-response-after}. */
+    @Test
+    @Tag("slow")
+    void shouldKeepANewNodeWhoseFirstContactWithAnotherTakesLong() throws InterruptedException {
+        try (BareCluster cluster = new BareCluster()) {
+            cluster.start(2);
+            int late = cluster.add();
+            cluster.drop(1, late, true);
+            cluster.join(late);
+            Thread.sleep(FIRST_CONTACT_MS); // how long the fault lasts
+            cluster.drop(1, late, false);
+            cluster.awaitOnly(0, 3);
+        }
     }
 
     /** Red without {@link Downing}, and red with {@code down-all-when-unstable}. */
