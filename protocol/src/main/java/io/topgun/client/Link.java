@@ -53,6 +53,7 @@ final class Link implements Connection.Owner {
     /** Whether it begins with the first address again at once when it has come to the last. */
     private boolean isOwedARound;
 
+    private long owedSinceMs;
     private long openedMs;
 
     /** Whether the next connection is about to be opened. */
@@ -91,6 +92,7 @@ final class Link implements Connection.Owner {
         hasTriedAll = false;
         attempt = 0; // so that one that is silent does not take all the time
         isOwedARound = !isDue || addresses.hasTried(); // a round that is under way may have passed it before it was
+        owedSinceMs = elapsedMs.getAsLong();
         openIfDue();
     }
 
@@ -139,12 +141,13 @@ final class Link implements Connection.Owner {
         }
     }
 
-    /** The last address of a round, and any of a later one, has as long as a client that is closed waits for all. */
+    /** A node may have as long to answer as a client that is closed waits for all. It keeps half of that, as the link may be only slow. */
     private boolean keepsOthersWaiting() {
+        long dueMs = Math.max(owedSinceMs + Heartbeat.ANSWER_WITHIN_MS / 2, openedMs + HOP_AFTER_MS);
         return isOwedARound
                 && !live
-                && addresses.known().size() > 1
-                && elapsedMs.getAsLong() - openedMs >= HOP_AFTER_MS;
+                && elapsedMs.getAsLong() >= dueMs
+                && addresses.known().size() > 1;
     }
 
     void close() {

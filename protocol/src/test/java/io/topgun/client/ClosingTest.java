@@ -153,9 +153,24 @@ class ClosingTest {
             CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
             try (FramePeer back = new FramePeer(port)) {
                 serve(back, true);
-                assertTimeout(Duration.ofSeconds(8), client::close);
+                assertTimeout(Duration.ofSeconds(9), client::close);
                 assertEquals(Level.PERSISTED, write.get(10, TimeUnit.SECONDS));
             }
+        }
+    }
+
+    @Test
+    void shouldWaitForAGreetingThatIsOnlySlow() throws Exception {
+        try (FramePeer slow = new FramePeer()) {
+            TopGunClient client = TopGunClient.connect("http://127.0.0.1:1", "http://127.0.0.1:" + slow.port());
+            slow.nextFrame();
+            CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
+            CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
+            Thread.sleep(3_500); // more than a node has in a first round
+            slow.send(BINARY, MessageCodec.encode(welcome(Level.PERSISTED)));
+            serve(slow, true);
+            assertEquals(Level.PERSISTED, write.get(10, TimeUnit.SECONDS));
+            closing.get(10, TimeUnit.SECONDS);
         }
     }
 
