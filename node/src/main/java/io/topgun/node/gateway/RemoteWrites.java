@@ -84,6 +84,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
         private final long sinceMs;
         private long sentMs;
         private int sends;
+        private boolean wasOnTrial;
 
         private InFlight(int partition, Apply apply, long nowMs) {
             this.partition = partition;
@@ -197,6 +198,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             one.sends++;
             laggards.sent(mark(node), tag, one.sentMs);
             if (isFarBehind(one, node)) {
+                one.wasOnTrial = true;
                 trials.put(mark(node), new Trial(tag, one.sentMs + delayMs(one, node)));
             }
             Apply apply = one.apply;
@@ -259,7 +261,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
      */
     private boolean mayTry(InFlight one, NodeId node) {
         Trial last = trials.get(mark(node));
-        return one.sends == 0
+        return !one.wasOnTrial
                 && ports.peers().delay(node).ordinaryMs() < givenUpAfterMs()
                 && (last == null || one.sentMs >= last.untilMs());
     }

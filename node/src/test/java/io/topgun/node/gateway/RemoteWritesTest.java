@@ -2,6 +2,7 @@ package io.topgun.node.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
@@ -56,10 +57,12 @@ class RemoteWritesTest extends PassedWrites {
     }
 
     @Test
-    void shouldPutWhatIsLargeOnALaneThatIsFreeIfThereIsOne() {
+    void shouldPutWhatIsLargeOnAFreeLaneFirstAndThenOnOneThatIsFarBehind() {
         List.of("live1", "live2").forEach(node -> delays.put(node, new Delay(0, 6 * TIMEOUT_MS)));
         sendLarge();
         assertEquals(List.of("new"), to());
+        tick(TIMEOUT_MS);
+        assertTrue(to().getLast().startsWith("live"), "the free one may hang");
     }
 
     @Test
