@@ -41,7 +41,7 @@ final class Downing {
         REACHABLE,
         /** Reachable, and without a vote yet. */
         JOINING,
-        /** This node does not send it heartbeats, as each does to nine others only, and it has not seen the latest gossip. */
+        /** It has not seen the latest gossip, and has not answered yet or gets no heartbeats, as each sends them to nine others only. */
         UNKNOWN,
         /** This node does not hear it, but it takes part in the gossip by way of others; it has joined later than this one. */
         INDIRECT,
