@@ -77,7 +77,8 @@ spec:
             # with another domain than cluster.local put that, here and in the seeds.
             - { name: TOPGUN_CLUSTER_HOST, value: $(POD).topgun-nodes.$(NAMESPACE).svc.cluster.local }
             - { name: TOPGUN_CLUSTER_NETWORK_IS_PRIVATE, value: "true" }
-            # Else a pod on an empty volume that finds nobody becomes ready, and shows its clients that there is nothing. 1 for a single pod.
+            # Else a pod on an empty volume that finds nobody becomes ready, and shows its clients that there is nothing.
+            # A single pod needs 1 here, also one with data.
             - { name: TOPGUN_CLUSTER_INITIAL_SIZE, value: "2" }
             - { name: TOPGUN_CLUSTER_SEED_1, value: "topgun-0.topgun-nodes.$(NAMESPACE).svc.cluster.local:7270" }
             - { name: TOPGUN_CLUSTER_SEED_2, value: "topgun-1.topgun-nodes.$(NAMESPACE).svc.cluster.local:7270" }
