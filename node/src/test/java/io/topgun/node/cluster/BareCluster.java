@@ -1,8 +1,5 @@
 package io.topgun.node.cluster;
 
-import static org.apache.pekko.remote.transport.ThrottlerTransportAdapter.blackholeThrottleMode;
-import static org.apache.pekko.remote.transport.ThrottlerTransportAdapter.sendDirection;
-import static org.apache.pekko.remote.transport.ThrottlerTransportAdapter.unthrottledThrottleMode;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -18,7 +15,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RemoteActorRefProvider;
-import org.apache.pekko.remote.transport.ThrottlerTransportAdapter.SetThrottle;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 
 /** Members with a node's settings and its rules of who stays, and nothing else of it; the first has the lowest address. */
 final class BareCluster implements AutoCloseable {
@@ -60,13 +57,16 @@ final class BareCluster implements AutoCloseable {
     }
 
     /** Drops what one node sends to another, or no longer. */
+    @SuppressWarnings("deprecation") // the test mode of Artery still takes the commands of classic remoting
     void drop(int from, int to, boolean drops) {
         ((RemoteActorRefProvider) ((ExtendedActorSystem) nodes.get(from).classicSystem()).provider())
                 .transport()
-                .managementCommand(new SetThrottle(
+                .managementCommand(new ThrottlerTransportAdapter.SetThrottle(
                         nodes.get(to).address(),
-                        sendDirection(),
-                        drops ? blackholeThrottleMode() : unthrottledThrottleMode()));
+                        ThrottlerTransportAdapter.sendDirection(),
+                        drops
+                                ? ThrottlerTransportAdapter.blackholeThrottleMode()
+                                : ThrottlerTransportAdapter.unthrottledThrottleMode()));
     }
 
     /** Waits until the nodes from one index up to another are up, and know of no other. */
