@@ -1,7 +1,6 @@
 package io.topgun.node;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
-import com.sun.management.OperatingSystemMXBean;
 import io.topgun.node.clock.NodeClock;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -29,8 +28,6 @@ final class HeapGuard {
     private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
     private static final int COLLECTIONS = 5;
     private static final long LASTING_MS = 5_000;
-    /** Which a node takes beside its heap: RocksDB, buffers of sockets, what the JVM needs for itself. */
-    private static final long BESIDE_BYTES = 256 << 20;
 
     /** Collectors keep some hundredths of the heap for new objects: so one collection follows the other within seconds. */
     private static final int PRODDED_PART = 50;
@@ -65,15 +62,7 @@ final class HeapGuard {
     /** Begins to guard this JVM's heap, of which such a part may be in use. */
     static HeapGuard start(double part, Consumer<Boolean> whenChanged) {
         long maxBytes = Runtime.getRuntime().maxMemory();
-        long memoryBytes = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
-                .getTotalMemorySize(); // of the container, if it is in one
-        if (memoryBytes - maxBytes < BESIDE_BYTES) {
-            LOG.warn(
-                    "The heap may grow to {} of {} MiB of memory: with less than {} beside it the kernel may kill this node. Set a lower -Xmx",
-                    maxBytes >> 20,
-                    memoryBytes >> 20,
-                    BESIDE_BYTES >> 20);
-        }
+        Footprint.ofThisProcess().warning().ifPresent(LOG::warn);
         HeapGuard guard = new HeapGuard(maxBytes, part, whenChanged);
         Set<String> heap = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
