@@ -41,6 +41,9 @@ final class Ending {
     static void watchThreads() {
         Thread starting = Thread.currentThread();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            if (thread.equals(starting) && isExiting()) {
+                return;
+            }
             try {
                 System.err.print("Exception in thread \"" + thread.getName() + "\" ");
                 failure.printStackTrace(); // not by the log, which may be what has failed
@@ -50,6 +53,19 @@ final class Ending {
                 }
             }
         });
+    }
+
+    /**
+     * Whether the JVM is on its way out, as behind SIGTERM. What a start has opened is closed under it then: that is no failure, and must
+     * not change the exit code.
+     */
+    static boolean isExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // it has no other way to tell
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
     }
 
     /** As if it were killed: to leave in order it would need that part. */

@@ -112,7 +112,7 @@ public final class Main {
                             + settings.ownUrl(started.http().getPort()) + readsOnly);
                     out.println(
                             "Nodes join it with --join " + started.membership().address());
-                } else {
+                } else if (!Ending.isExiting()) {
                     refuseFromAnotherThread(whyNotStarted(failure, settings));
                 }
             });
@@ -124,9 +124,7 @@ public final class Main {
             refuse(String.valueOf(e.getMessage()));
         } catch (RocksStoreException e) {
             String why = e.getCause() == null ? "" : ": " + e.getCause();
-            System.err.println("TopGun did not start: " + e.getMessage() + why);
-            // Nothing is open yet, and an actor system that is stopped while it starts logs errors of its own.
-            Runtime.getRuntime().halt(2);
+            refuseAtOnce("TopGun did not start: " + e.getMessage() + why);
         }
     }
 
@@ -134,10 +132,9 @@ public final class Main {
         try {
             return Node.start(settings);
         } catch (RemoteTransportException e) {
-            System.err.println("Cannot use " + settings.cluster().host() + ":"
+            refuseAtOnce("Cannot use " + settings.cluster().host() + ":"
                     + settings.cluster().port() + " for the cluster: " + e.getMessage()
                     + ". Choose another port with --cluster-port, or an address of this machine.");
-            Runtime.getRuntime().halt(2);
             throw e;
         }
     }
@@ -151,6 +148,14 @@ public final class Main {
                 ? "Cannot listen on " + settings.httpHost() + ":" + settings.httpPort() + ": " + cause.getMessage()
                         + ". Choose another port with --port, or an address of this machine."
                 : "TopGun did not start: " + (cause instanceof SettingsException ? cause.getMessage() : cause);
+    }
+
+    /** Nothing is open yet, and an actor system that is stopped while it starts logs errors of its own. */
+    private static void refuseAtOnce(String why) {
+        if (!Ending.isExiting()) {
+            System.err.println(why);
+            Runtime.getRuntime().halt(2);
+        }
     }
 
     /** The exit waits for what runs on this one, as an actor. */
