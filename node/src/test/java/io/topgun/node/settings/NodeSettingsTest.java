@@ -185,6 +185,8 @@ class NodeSettingsTest {
     void shouldRefuseToJoinNodesThatCannotReachIt() throws IOException {
         String joining = "topgun.cluster.seeds = [\"192.0.2.1:7270\"]\n";
         assertTrue(refusal(joining).contains("topgun.cluster.host"));
+        // As the machine's own name does on Debian.
+        assertTrue(refusal(joining + "topgun.cluster.host = localhost").contains("/etc/hosts"));
         load(joining + "topgun.cluster { host = 192.0.2.2, network-is-private = true }");
     }
 
