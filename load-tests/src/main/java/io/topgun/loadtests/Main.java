@@ -50,7 +50,7 @@ public final class Main {
                    topgun bench cities | codec | merge [--rounds N]
                    topgun faults [--nodes N] [--writers N] [--rate N] [--warm-up N] [--minutes N] [--seed S]
                                  [--faults LIST] [--kills N] [--retention SECONDS] [--churn on] [--stress off]
-                                 [--locks off] [--round-trip MS] [--upgrade-from CHECKOUT] [--power-loss ext4,xfs,btrfs]
+                                 [--locks off] [--quick-jvm off] [--round-trip MS] [--upgrade-from CHECKOUT] [--power-loss ext4,xfs,btrfs]
             scenarios: %s
             """.formatted(String.join(", ", SCENARIOS.keySet()));
 
@@ -139,6 +139,7 @@ public final class Main {
                             "--retention",
                             "--churn",
                             "--stress",
+                            "--quick-jvm",
                             "--locks",
                             "--round-trip",
                             "--power-loss",
@@ -292,6 +293,7 @@ public final class Main {
                 request.number("--rate", 0),
                 retention,
                 isLeftOn(request, "--stress"),
+                isLeftOn(request, "--quick-jvm"),
                 isLeftOn(request, "--locks"),
                 Duration.ofMillis(request.number("--round-trip", 0)),
                 upgradeFrom(request),

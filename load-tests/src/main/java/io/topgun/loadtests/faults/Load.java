@@ -14,6 +14,7 @@ import java.util.Random;
  * @param retention empty: for longer than any run. Else a cell no longer tells all that it came of, so every write is made to
  *     last: {@link Checker} then knows what must show
  * @param isStressed whether nodes take snapshots and write tables far more often than by default, so that faults fall into these
+ * @param isQuickToStart whether nodes have the quick compiler and the serial collector, not those that the launcher gives them
  * @param hasLocks whether others take locks all the time, where there are nodes enough
  * @param roundTrip between any two nodes; clients are next to all of them
  * @param upgradeFrom a checkout whose node is built: each node runs that until it is first started again
@@ -24,6 +25,7 @@ public record Load(
         int writesPerSecond,
         Optional<Duration> retention,
         boolean isStressed,
+        boolean isQuickToStart,
         boolean hasLocks,
         Duration roundTrip,
         Optional<Path> upgradeFrom,
@@ -40,12 +42,21 @@ public record Load(
 
     /** Nothing is forgotten, and nobody is far. */
     public Load(int writers, int writesPerSecond) {
-        this(writers, writesPerSecond, Optional.empty(), true, true, Duration.ZERO, Optional.empty(), List.of());
+        this(writers, writesPerSecond, Optional.empty(), true, true, true, Duration.ZERO, Optional.empty(), List.of());
     }
 
     /** The same with these kinds of {@link Volume}. */
     Load on(List<String> others) {
-        return new Load(writers, writesPerSecond, retention, isStressed, hasLocks, roundTrip, upgradeFrom, others);
+        return new Load(
+                writers,
+                writesPerSecond,
+                retention,
+                isStressed,
+                isQuickToStart,
+                hasLocks,
+                roundTrip,
+                upgradeFrom,
+                others);
     }
 
     /** That of the node of a number from 1 on. */
@@ -71,6 +82,7 @@ public record Load(
         return writers + " writers"
                 + (writesPerSecond == 0 ? "" : ", " + writesPerSecond + " writes a second")
                 + (isStressed ? "" : ", snapshots and tables as by default")
+                + (isQuickToStart ? "" : ", compilers and collector as by the launcher")
                 + (hasLocks ? "" : ", no locks")
                 + (roundTrip.isPositive() ? ", " + roundTrip.toMillis() + " ms from node to node and back" : "")
                 + (fileSystems.isEmpty() ? "" : ", power loss on " + String.join(" and ", fileSystems))

@@ -29,6 +29,9 @@ final class Victim implements AutoCloseable {
             "-XX:MetaspaceSize=256m",
             "-XX:ReservedCodeCacheSize=240m");
 
+    /** But for the heap, of which each of several nodes would take a quarter of the machine. */
+    private static final List<String> AS_LAUNCHED = List.of("-Xmx512m");
+
     /** A node ends with it when the others went on without it. */
     private static final int DOWNED = 3;
 
@@ -178,7 +181,7 @@ final class Victim implements AutoCloseable {
         }
         Path checkout = load.upgradeFrom().filter(earlier -> process.isEmpty()).orElseGet(NodeProcess::root);
         NodeProcess started = NodeProcess.start(
-                NodeProcess.startCommand(checkout, disk, QUICK_TO_START, flags),
+                NodeProcess.startCommand(checkout, disk, load.isQuickToStart() ? QUICK_TO_START : AS_LAUNCHED, flags),
                 clock.environment(),
                 Optional.of(directory.resolve("node.log")));
         process = Optional.of(started);
