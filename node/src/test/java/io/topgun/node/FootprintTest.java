@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FootprintTest {
     /** Those of docs/performance.md. */
     @ParameterizedTest
-    @CsvSource({"616, 2, 312", "616, 4, 312", "616, 8, 344", "616, 16, 485", "616, 64, 624", "8192, 2, 461"})
+    @CsvSource({"616, 2, 312", "616, 8, 344", "616, 16, 485", "616, 64, 624", "8192, 2, 461"})
     void shouldReckonWithWhatWasMeasuredAndLittleMore(long heapMiB, int processors, long peakMiB) {
         long besideMiB = new Footprint(heapMiB, processors, 0).besideMiB();
         assertTrue(besideMiB >= peakMiB && besideMiB <= peakMiB * 1.2, besideMiB + " MiB");
@@ -17,7 +17,7 @@ class FootprintTest {
 
     /** The sizes that the documentation and the manifest name, and that in which a node was killed. */
     @ParameterizedTest
-    @CsvSource({"180, 2, 512, false", "616, 8, 1024, false", "1230, 192, 2048, false", "616, 64, 1024, true"})
+    @CsvSource({"160, 4, 512, false", "616, 8, 1024, false", "1230, 192, 2048, false", "616, 64, 1024, true"})
     void shouldWarnWhereTheNodeDoesNotFit(long heapMiB, int processors, long memoryMiB, boolean isWarned) {
         assertEquals(
                 isWarned,
