@@ -20,9 +20,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients deliver at once what they wrote while they were offline. */
 class BacklogsIT {
@@ -31,12 +32,14 @@ class BacklogsIT {
     private static final int OPS_PER_FRAME = 500;
     private static final byte[] VALUE = new CborWriter().text("v".repeat(60)).toByteArray();
 
-    @Test
+    /** What a node takes in at a time is not to grow with its event loops. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 64})
     @Tag("slow")
     @Timeout(240)
-    void shouldRefuseNoneAndAnswerOthersMeanwhile(@TempDir Path dir) throws Exception {
+    void shouldRefuseNoneAndAnswerOthersMeanwhile(int processors, @TempDir Path dir) throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                NodeProcess node = NodeProcess.start(dir, "", "-Xmx512m");
+                NodeProcess node = NodeProcess.start(dir, "", "-XX:ActiveProcessorCount=" + processors, "-Xmx512m");
                 RawPeer other = RawPeer.greeted(node.port(), "other")) {
             List<RawPeer> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
@@ -61,7 +64,11 @@ class BacklogsIT {
             for (Future<Integer> refused : deliveries) {
                 assertEquals(0, refused.get());
             }
-            assertTrue(overtakenMax < CLIENTS * FRAMES * OPS_PER_FRAME / 3.0, "one write waited for " + overtakenMax);
+            // Of processors that are not there, each thread waits for seconds.
+            if (processors == 2) {
+                assertTrue(
+                        overtakenMax < CLIENTS * FRAMES * OPS_PER_FRAME / 3.0, "one write waited for " + overtakenMax);
+            }
         }
     }
 

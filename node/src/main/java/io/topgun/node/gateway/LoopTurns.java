@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import io.topgun.node.clock.NodeClock;
+import io.topgun.node.partition.Apply;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -13,7 +14,18 @@ import java.util.function.ObjLongConsumer;
  * @param reads for what is read of replicas for them
  */
 record LoopTurns(Turns intake, Turns reads) {
-    private static final int INTAKE_ROUND_BYTES = 1 << 20;
+    static final long CROWDED_TURN_MS = 100;
+
+    /** What clients send piles up in the node, not in a loop: so all loops together have those turns. */
+    private static final long INTAKE_CROWDED_TURN_MS = CROWDED_TURN_MS * HttpServer.EVENT_LOOPS;
+
+    /**
+     * All loops may begin a round before the node is crowded, and small operations take five times their size in the heap: that is to fit
+     * the half of its bound that is left then.
+     */
+    private static final int INTAKE_ROUND_BYTES =
+            Math.clamp(Apply.HEAP_BYTES_MAX / 16 / HttpServer.EVENT_LOOPS, Turns.TURN_BYTES, 1 << 20);
+
     private static final int READS_ROUND_BYTES = 4 << 20;
 
     /** Of a loop whose node says when it has enough operations in hand. */
@@ -23,7 +35,7 @@ record LoopTurns(Turns intake, Turns reads) {
             var unused = loop.schedule(task, ms, TimeUnit.MILLISECONDS);
         };
         return new LoopTurns(
-                new Turns(INTAKE_ROUND_BYTES, isCrowded, NodeClock::awakeMs, later),
-                new Turns(READS_ROUND_BYTES, () -> false, NodeClock::awakeMs, later));
+                new Turns(INTAKE_ROUND_BYTES, INTAKE_CROWDED_TURN_MS, isCrowded, NodeClock::awakeMs, later),
+                new Turns(READS_ROUND_BYTES, CROWDED_TURN_MS, () -> false, NodeClock::awakeMs, later));
     }
 }

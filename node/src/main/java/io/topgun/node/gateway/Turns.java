@@ -20,8 +20,6 @@ final class Turns {
     static final int SPARSE_BYTES = 16 << 10;
 
     static final long SPARSE_MS = 1_000;
-    /** So often there is a turn whatever piles up: that may be the work of others, or hang. */
-    static final long CROWDED_TURN_MS = 100;
 
     /** So often what is expected stops counting, until it changes: it may be asked of a node that hangs. */
     static final long LAPSE_MS = 250;
@@ -29,6 +27,7 @@ final class Turns {
     private static final long CROWDED_LOOK_MS = 2;
 
     private final int roundBytes;
+    private final long crowdedTurnMs;
     private final BooleanSupplier isNodeCrowded;
     private final LongSupplier clockMs;
     private final ObjLongConsumer<Runnable> loop;
@@ -45,11 +44,18 @@ final class Turns {
      * Nobody waits.
      *
      * @param roundBytes given in a round, and expected at a time
+     * @param crowdedTurnMs so often there is a turn whatever piles up: that may be the work of others, or hang
      * @param isNodeCrowded whether the work piles up elsewhere
      * @param loop runs a task after so many milliseconds, and not before it has looked at its sockets
      */
-    Turns(int roundBytes, BooleanSupplier isNodeCrowded, LongSupplier clockMs, ObjLongConsumer<Runnable> loop) {
+    Turns(
+            int roundBytes,
+            long crowdedTurnMs,
+            BooleanSupplier isNodeCrowded,
+            LongSupplier clockMs,
+            ObjLongConsumer<Runnable> loop) {
         this.roundBytes = roundBytes;
+        this.crowdedTurnMs = crowdedTurnMs;
         this.isNodeCrowded = isNodeCrowded;
         this.clockMs = clockMs;
         this.loop = loop;
@@ -72,7 +78,7 @@ final class Turns {
     }
 
     private boolean hasTurn() {
-        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() - lastTurnMs >= CROWDED_TURN_MS);
+        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() - lastTurnMs >= crowdedTurnMs);
     }
 
     private void onLineChanged() {

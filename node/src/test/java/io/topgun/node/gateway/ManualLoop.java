@@ -11,7 +11,8 @@ final class ManualLoop {
     private final Queue<Runnable> rounds = new ArrayDeque<>();
 
     ManualLoop(int roundBytes) {
-        turns = new Turns(roundBytes, () -> isCrowded, () -> nowMs, (round, ms) -> rounds.add(round));
+        turns = new Turns(
+                roundBytes, LoopTurns.CROWDED_TURN_MS, () -> isCrowded, () -> nowMs, (round, ms) -> rounds.add(round));
     }
 
     /** Runs the round that is due; false if none is. */

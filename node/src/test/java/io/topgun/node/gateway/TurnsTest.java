@@ -130,7 +130,7 @@ class TurnsTest {
         List<Worker> workers = lineUp(2);
         loop.round();
         assertEquals(List.of(0L, 0L), turns(workers));
-        loop.nowMs += Turns.CROWDED_TURN_MS;
+        loop.nowMs += LoopTurns.CROWDED_TURN_MS;
         loop.round();
         loop.round();
         assertEquals(List.of(1L, 0L), turns(workers));
