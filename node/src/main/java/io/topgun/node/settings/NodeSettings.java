@@ -211,10 +211,11 @@ public record NodeSettings(
             CLUSTER_HOSTS.forEach(this::refuseUnlessLoopback);
         }
         if (isLoopback(cluster.host()) && cluster.seeds().stream().anyMatch(NodeSettings::isElsewhere)) {
-            throw new SettingsException("Invalid setting: topgun.cluster.host is " + cluster.host()
-                    + ", where the nodes to join, " + cluster.seeds() + ", cannot reach this one: here that stands for "
-                    + address(cluster.host()).getHostAddress()
-                    + ". Set its own address, or a name that /etc/hosts does not give to the loopback.");
+            String loopback = address(cluster.host()).getHostAddress();
+            String told = loopback.equals(cluster.host()) ? loopback : cluster.host() + " (here " + loopback + ")";
+            throw new SettingsException(
+                    "Invalid setting: topgun.cluster.host is " + told + ", where the nodes to join, " + cluster.seeds()
+                            + ", cannot reach this one. Set its own address.");
         }
         if (tokens.isEmpty() && !isLoopback(httpHost)) {
             throw new SettingsException(

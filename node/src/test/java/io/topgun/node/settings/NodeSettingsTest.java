@@ -184,9 +184,9 @@ class NodeSettingsTest {
     @Test
     void shouldRefuseToJoinNodesThatCannotReachIt() throws IOException {
         String joining = "topgun.cluster.seeds = [\"192.0.2.1:7270\"]\n";
-        assertTrue(refusal(joining).contains("topgun.cluster.host"));
+        assertTrue(refusal(joining).contains("topgun.cluster.host is 127.0.0.1,"));
         // As the machine's own name does on Debian.
-        assertTrue(refusal(joining + "topgun.cluster.host = localhost").contains("/etc/hosts"));
+        assertTrue(refusal(joining + "topgun.cluster.host = localhost").contains("localhost (here 127.0.0.1)"));
         load(joining + "topgun.cluster { host = 192.0.2.2, network-is-private = true }");
     }
 
