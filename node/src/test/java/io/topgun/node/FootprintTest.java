@@ -17,7 +17,13 @@ class FootprintTest {
 
     /** The sizes that the documentation and the manifest name, and that in which a node was killed. */
     @ParameterizedTest
-    @CsvSource({"160, 4, 512, false", "616, 8, 1024, false", "1230, 192, 2048, false", "616, 64, 1024, true"})
+    @CsvSource({
+        "160, 4, 512, false",
+        "616, 8, 1024, false",
+        "1230, 192, 2048, false",
+        "2458, 192, 4096, false",
+        "616, 64, 1024, true"
+    })
     void shouldWarnWhereTheNodeDoesNotFit(long heapMiB, int processors, long memoryMiB, boolean isWarned) {
         assertEquals(
                 isWarned,
