@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Accepts no more connections than a port may have at a time; the others wait in the kernel's queue. Counted on the port's loop. */
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
@@ -28,8 +29,17 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext port, Object accepted) {
         add(port, 1);
-        ((Channel) accepted).closeFuture().addListener(closed -> port.executor().execute(() -> add(port, -1)));
+        ((Channel) accepted).closeFuture().addListener(closed -> onClosed(port));
         port.fireChannelRead(accepted);
+    }
+
+    /** On the loop of that connection. */
+    private void onClosed(ChannelHandlerContext port) {
+        try {
+            port.executor().execute(() -> add(port, -1));
+        } catch (RejectedExecutionException e) {
+            // The node stops, and the port's loop has ended first: nothing is accepted any more.
+        }
     }
 
     /** Whether the last hundredth is begun, which is for probes and operators: a node that answers no probe is killed. */
