@@ -10,6 +10,8 @@ const LAUNCHER = process.env.TOPGUN ?? fileURLToPath(new URL('../../../topgun', 
 const READY = /TopGun is ready at (\S+)/;
 /** A node that lives for seconds is not worth the better compiler. */
 const QUICK_TO_START = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+/** With the two processors of a small machine no test would meet a node that has more than one. */
+const EVENT_LOOPS = '-XX:ActiveProcessorCount=8';
 /** Long enough for a first start, which builds the node. */
 const READY_WITHIN_MS = 300_000;
 
@@ -62,7 +64,7 @@ export class NodeProcess {
     const child = spawn(LAUNCHER, args, {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { TOPGUN_JAVA_OPTS: QUICK_TO_START, ...process.env },
+      env: { TOPGUN_JAVA_OPTS: `${QUICK_TO_START} ${EVENT_LOOPS}`, ...process.env },
     });
     this.#child = child;
     await new Promise<void>((resolve, reject) => {
