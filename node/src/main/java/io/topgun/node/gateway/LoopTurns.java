@@ -4,6 +4,7 @@ import io.topgun.node.clock.NodeClock;
 import io.topgun.node.partition.Apply;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 
@@ -14,11 +15,6 @@ import java.util.function.ObjLongConsumer;
  * @param reads for what is read of replicas for them
  */
 record LoopTurns(Turns intake, Turns reads) {
-    static final long CROWDED_TURN_MS = 100;
-
-    /** What clients send piles up in the node, not in a loop: so all loops together have those turns. */
-    private static final long INTAKE_CROWDED_TURN_MS = CROWDED_TURN_MS * HttpServer.EVENT_LOOPS;
-
     /**
      * All loops may begin a round before the node is crowded, and small operations take five times their size in the heap: that is to fit
      * the half of its bound that is left then.
@@ -28,14 +24,23 @@ record LoopTurns(Turns intake, Turns reads) {
 
     private static final int READS_ROUND_BYTES = 4 << 20;
 
-    /** Of a loop whose node says when it has enough operations in hand. */
-    static LoopTurns of(ScheduledExecutorService loop, BooleanSupplier isCrowded) {
+    /**
+     * Of a loop whose node says when it has enough operations in hand.
+     *
+     * @param lastIntakeMs the same for all loops of that node
+     */
+    static LoopTurns of(ScheduledExecutorService loop, BooleanSupplier isCrowded, AtomicLong lastIntakeMs) {
         // Netty takes up what is scheduled, even for now, only behind a look at its sockets.
         ObjLongConsumer<Runnable> later = (task, ms) -> {
             var unused = loop.schedule(task, ms, TimeUnit.MILLISECONDS);
         };
         return new LoopTurns(
-                new Turns(INTAKE_ROUND_BYTES, INTAKE_CROWDED_TURN_MS, isCrowded, NodeClock::awakeMs, later),
-                new Turns(READS_ROUND_BYTES, CROWDED_TURN_MS, () -> false, NodeClock::awakeMs, later));
+                new Turns(INTAKE_ROUND_BYTES, isCrowded, lastIntakeMs, NodeClock::awakeMs, later),
+                new Turns(
+                        READS_ROUND_BYTES,
+                        () -> false,
+                        new AtomicLong(NodeClock.awakeMs()),
+                        NodeClock::awakeMs,
+                        later));
     }
 }

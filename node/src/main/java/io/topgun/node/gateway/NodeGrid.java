@@ -25,11 +25,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** The grid as a session reaches it from its node: replicas here directly, others over the network. */
 public final class NodeGrid implements Grid {
-    /**
-     * Some 100,000 small operations, however many processors there are: one committer has them all, every write waits behind them, and no
-     * more may be on their way to other nodes or to one replica.
-     */
-    private static final long CROWDED_BYTES = Math.min(Apply.HEAP_BYTES_MAX / 2, 32L << 20);
+    /** Some 100,000 small operations for each event loop: more are done no faster, and every write waits behind them. */
+    private static final long CROWDED_BYTES = Math.min(Apply.HEAP_BYTES_MAX / 2, (32L << 20) * HttpServer.EVENT_LOOPS);
 
     private final Ports ports;
     private final AtomicLong bytesInFlight = new AtomicLong();

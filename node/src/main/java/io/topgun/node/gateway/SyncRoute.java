@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +69,14 @@ public final class SyncRoute {
         SessionMetrics metrics = new SessionMetrics(registry);
         Map<EventExecutor, LoopTurns> turns = new ConcurrentHashMap<>();
         metrics.watch(turns.values());
+        AtomicLong lastIntakeMs = new AtomicLong(NodeClock.awakeMs());
         this.shared = new SyncConnection.Shared(
                 settings,
                 metrics,
                 open,
                 new Answers(system, "answers"),
                 Compressor.create(metrics::saved),
-                loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded)),
+                loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded, lastIntakeMs)),
                 ports -> new Session(settings, host, grid, clock::nowMs, metrics, ports));
         // A node that does not sync cannot say that two have done so.
         Level together = alone == Level.PERSISTED ? Level.REPLICATED : alone;

@@ -2,6 +2,7 @@ package io.topgun.node.gateway;
 
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -20,6 +21,8 @@ final class Turns {
     static final int SPARSE_BYTES = 16 << 10;
 
     static final long SPARSE_MS = 1_000;
+    /** So often there is a turn whatever piles up: that may be the work of others, or hang. */
+    static final long CROWDED_TURN_MS = 100;
 
     /** So often what is expected stops counting, until it changes: it may be asked of a node that hangs. */
     static final long LAPSE_MS = 250;
@@ -27,15 +30,14 @@ final class Turns {
     private static final long CROWDED_LOOK_MS = 2;
 
     private final int roundBytes;
-    private final long crowdedTurnMs;
     private final BooleanSupplier isNodeCrowded;
+    private final AtomicLong lastTurnMs;
     private final LongSupplier clockMs;
     private final ObjLongConsumer<Runnable> loop;
     private final SequencedSet<Share> line = new LinkedHashSet<>();
     private final SequencedSet<Share> newcomers = new LinkedHashSet<>();
     private volatile int waiting;
     private long givenBytes;
-    private long lastTurnMs;
     private long allExpectedBytes;
     private long lapsedMs;
     private boolean isRoundDue;
@@ -44,23 +46,22 @@ final class Turns {
      * Nobody waits.
      *
      * @param roundBytes given in a round, and expected at a time
-     * @param crowdedTurnMs so often there is a turn whatever piles up: that may be the work of others, or hang
      * @param isNodeCrowded whether the work piles up elsewhere
+     * @param lastTurnMs of all loops whose work piles up in the same place, which so share the turns that are given whatever does
      * @param loop runs a task after so many milliseconds, and not before it has looked at its sockets
      */
     Turns(
             int roundBytes,
-            long crowdedTurnMs,
             BooleanSupplier isNodeCrowded,
+            AtomicLong lastTurnMs,
             LongSupplier clockMs,
             ObjLongConsumer<Runnable> loop) {
         this.roundBytes = roundBytes;
-        this.crowdedTurnMs = crowdedTurnMs;
         this.isNodeCrowded = isNodeCrowded;
         this.clockMs = clockMs;
         this.loop = loop;
-        this.lastTurnMs = clockMs.getAsLong();
-        this.lapsedMs = lastTurnMs;
+        this.lastTurnMs = lastTurnMs;
+        this.lapsedMs = clockMs.getAsLong();
     }
 
     /** For one more connection, which is told when it has waited and may go on. */
@@ -78,7 +79,7 @@ final class Turns {
     }
 
     private boolean hasTurn() {
-        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() - lastTurnMs >= crowdedTurnMs);
+        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() - lastTurnMs.get() >= CROWDED_TURN_MS);
     }
 
     private void onLineChanged() {
@@ -208,7 +209,7 @@ final class Turns {
             givenBytes += TURN_BYTES - creditBytes;
             creditBytes = TURN_BYTES;
             creditedMs = clockMs.getAsLong();
-            lastTurnMs = creditedMs;
+            lastTurnMs.set(creditedMs);
         }
 
         /** Its connection ends, and waits no more. */

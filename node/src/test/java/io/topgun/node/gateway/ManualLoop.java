@@ -2,6 +2,7 @@ package io.topgun.node.gateway;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** {@link Turns} whose clock and rounds a test has in hand. */
 final class ManualLoop {
@@ -11,8 +12,11 @@ final class ManualLoop {
     private final Queue<Runnable> rounds = new ArrayDeque<>();
 
     ManualLoop(int roundBytes) {
-        turns = new Turns(
-                roundBytes, LoopTurns.CROWDED_TURN_MS, () -> isCrowded, () -> nowMs, (round, ms) -> rounds.add(round));
+        this(roundBytes, new AtomicLong());
+    }
+
+    ManualLoop(int roundBytes, AtomicLong lastTurnMs) {
+        turns = new Turns(roundBytes, () -> isCrowded, lastTurnMs, () -> nowMs, (round, ms) -> rounds.add(round));
     }
 
     /** Runs the round that is due; false if none is. */

@@ -81,7 +81,7 @@ class SessionTurnsTest {
     void shouldAskForWhatATurnCoversAndNoMore() {
         subscribeInACrowd();
         answerAll(LARGE);
-        peer.loop.nowMs += LoopTurns.CROWDED_TURN_MS;
+        peer.loop.nowMs += Turns.CROWDED_TURN_MS;
         peer.loop.round();
         assertEquals(Turns.TURN_BYTES / ENTRY_BYTES, answerAll(LARGE).size());
         peer.loop.relieve();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +33,7 @@ class SyncConnectionTest {
                     new OpenConnections(),
                     ANSWERS,
                     new Compressor(Runnable::run, saved -> {}),
-                    loop -> LoopTurns.of(loop, () -> false),
+                    loop -> LoopTurns.of(loop, () -> false, new AtomicLong()),
                     ports -> peer.session),
             false,
             Optional.empty());

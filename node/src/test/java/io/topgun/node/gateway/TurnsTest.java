@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -130,10 +131,27 @@ class TurnsTest {
         List<Worker> workers = lineUp(2);
         loop.round();
         assertEquals(List.of(0L, 0L), turns(workers));
-        loop.nowMs += LoopTurns.CROWDED_TURN_MS;
+        loop.nowMs += Turns.CROWDED_TURN_MS;
         loop.round();
         loop.round();
         assertEquals(List.of(1L, 0L), turns(workers));
+    }
+
+    @Test
+    void shouldGoOnNoFasterWithMoreLoopsAndNoSlowerWhereOnlyOneHasALine() {
+        AtomicLong lastTurnMs = new AtomicLong();
+        List<ManualLoop> loops =
+                List.of(new ManualLoop(ROUND_BYTES, lastTurnMs), new ManualLoop(ROUND_BYTES, lastTurnMs));
+        loops.forEach(each -> each.isCrowded = true);
+        List<Worker> workers =
+                loops.stream().map(each -> new Worker(each, 1L << 30)).toList();
+        loops.forEach(each -> each.nowMs += Turns.CROWDED_TURN_MS);
+        loops.forEach(ManualLoop::round);
+        assertEquals(List.of(1L, 0L), turns(workers));
+        workers.getFirst().share.close();
+        loops.forEach(each -> each.nowMs += Turns.CROWDED_TURN_MS);
+        loops.forEach(ManualLoop::round);
+        assertEquals(List.of(1L, 1L), turns(workers));
     }
 
     @Test
