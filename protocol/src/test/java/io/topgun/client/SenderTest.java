@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
-import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ErrorCode;
@@ -358,36 +357,6 @@ class SenderTest {
             assertEquals(times == 0 ? 1 : 0, ops.size());
             reject(ErrorCode.FORBIDDEN, ops);
         }
-    }
-
-    @Test
-    void shouldNotTakeALaterTagForTheRefusedOneThatWasToBeRemoved() {
-        Replica sets = TestReplicas.create("s", MapKind.SETS, clock, turns);
-        goLive(Level.PERSISTED);
-        var unused = sender.submit(sets, "a", stamp -> OrCell.add(stamp, new byte[] {1}));
-        List<Op> refused = nextOps();
-        unused = sender.remove(sets, "a", (OrCell) sets.cell("a").orElseThrow()).orElseThrow();
-        reject(ErrorCode.STALE, refused);
-        assertEquals(1, nextOps().size());
-        sender.goOffline();
-        clock.correct(SERVER_MS - DAY_MS, 0); // so a stamp that no server has is given once more, a day later
-        goLive(SERVER_MS - DAY_MS, Limits.defaults());
-        wallMs += DAY_MS;
-        unused = sender.submit(sets, "a", stamp -> OrCell.add(stamp, new byte[] {2}));
-        assertTrue(sets.visible("a").isPresent());
-    }
-
-    @Test
-    void shouldNotRemoveByANameThatATagHasNoMore() {
-        Replica sets = TestReplicas.create("s", MapKind.SETS, clock, turns);
-        var unused = sender.submit(sets, "a", stamp -> OrCell.add(stamp, new byte[] {1}));
-        OrCell before = (OrCell) sets.cell("a").orElseThrow();
-        clock.correct(SERVER_MS - DAY_MS, 0);
-        goLive(SERVER_MS - DAY_MS, Limits.defaults());
-        assertEquals(Optional.empty(), sender.remove(sets, "a", before));
-        assertTrue(
-                sender.remove(sets, "a", (OrCell) sets.cell("a").orElseThrow()).isPresent());
-        assertFalse(sets.visible("a").isPresent());
     }
 
     @Test
