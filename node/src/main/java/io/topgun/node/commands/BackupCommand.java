@@ -47,7 +47,7 @@ public final class BackupCommand {
     private static int backUpAll(String url) throws IOException, InterruptedException {
         HttpResponse<String> status =
                 new NodeRequest("GET", NodeRequest.route(url, "/status?format=json"), STATUS_PATIENCE).send();
-        if (status.statusCode() != 200) {
+        if (!NodeRequest.isGiven(status)) {
             return NodeRequest.print(status);
         }
         JsonNode cluster = new ObjectMapper().readTree(status.body());
@@ -99,7 +99,7 @@ public final class BackupCommand {
     private static int backUp(String node) throws InterruptedException {
         try {
             HttpResponse<String> answer = new NodeRequest("POST", NodeRequest.route(node, "/backup"), PATIENCE).send();
-            (answer.statusCode() == 200 ? System.out : System.err).print(node + ": ");
+            (NodeRequest.isGiven(answer) ? System.out : System.err).print(node + ": ");
             return NodeRequest.print(answer);
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("topgun backup: no answer from " + node + ": " + e);

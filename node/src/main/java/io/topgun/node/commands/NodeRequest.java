@@ -63,10 +63,26 @@ record NodeRequest(String method, URI url, Duration patience) {
         return "Bearer " + stripped;
     }
 
+    /** Whether a node has given what was asked for. A proxy may say 200, too, with its page to sign in. */
+    static boolean isGiven(HttpResponse<String> answer) {
+        return answer.statusCode() == 200 && isAsOfANode(answer);
+    }
+
+    private static boolean isAsOfANode(HttpResponse<String> answer) {
+        String type = answer.headers().firstValue("Content-Type").orElse("");
+        return (type.startsWith("text/plain") || type.startsWith("application/json"))
+                && !answer.body().isBlank();
+    }
+
     /** Prints an answer, or why there is none; returns the exit code. */
     static int print(HttpResponse<String> answer) {
-        boolean isGiven = answer.statusCode() == 200;
-        (isGiven ? System.out : System.err).print(answer.body());
+        boolean isGiven = isGiven(answer);
+        if (isAsOfANode(answer)) {
+            (isGiven ? System.out : System.err).print(answer.body());
+        } else {
+            System.err.println("Not a node but something else, as a proxy, has answered " + answer.uri()
+                    + ", with status " + answer.statusCode() + ".");
+        }
         if (answer.statusCode() == 401) {
             System.err.println("Set TOPGUN_TOKEN to one of the node's topgun.auth.tokens.");
         }

@@ -2,10 +2,14 @@ package io.topgun.node.commands;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -15,15 +19,22 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(20)
 class NodeRequestTest {
-    /** Gives the first who asks a body, said to be of some length, and keeps the connection. */
     private static String answerOnce(ServerSocket server, int length, String body) {
+        return answerOnce(server, 200, "application/json", length, body);
+    }
+
+    /** Gives the first who asks a body, said to be of some length, and keeps the connection. */
+    private static String answerOnce(ServerSocket server, int status, String type, int length, String body) {
         Thread.ofPlatform().daemon().start(() -> {
             try (Socket socket = server.accept()) {
                 if (socket.getInputStream().read() >= 0) {
-                    String answer = "HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n" + body;
+                    String answer = "HTTP/1.1 %d Any\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(status, type, length, body);
                     socket.getOutputStream().write(answer.getBytes(US_ASCII));
                     socket.getInputStream().transferTo(OutputStream.nullOutputStream());
                 }
@@ -47,5 +58,20 @@ class NodeRequestTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertEquals(1, BackupCommand.run(List.of("--all", "--url", answerOnce(server, 2, "{}"))));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, text/html, <h1>Sign in", "403, text/html, <h1>Forbidden", "502, text/plain, ''"})
+    void shouldTellOfAProxyThatAnswersAndCallThatNoBackup(int status, String type, String body) throws IOException {
+        PrintStream before = System.err;
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            System.setErr(new PrintStream(said, true, US_ASCII));
+            assertEquals(1, BackupCommand.run(List.of("--url", answerOnce(server, status, type, body.length(), body))));
+        } finally {
+            System.setErr(before);
+        }
+        assertTrue(said.toString(US_ASCII).contains("/backup, with status " + status), said.toString(US_ASCII));
+        assertFalse(said.toString(US_ASCII).contains("<h1>"));
     }
 }
