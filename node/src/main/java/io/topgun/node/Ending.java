@@ -80,7 +80,13 @@ final class Ending {
     }
 
     private static void exitOnceEnded(Membership membership) {
-        boolean isEnded = isEnded(membership.whenEnded().toCompletableFuture(), membership::isDowned, PATIENCE);
+        boolean isEnded = isEnded(
+                membership.whenEnded().toCompletableFuture(),
+                () -> membership.isDowned() || membership.isGivenUp(),
+                PATIENCE);
+        if (membership.isGivenUp()) {
+            haltWithout("its actor system");
+        }
         if (membership.isDowned()) {
             System.err.println(
                     "The cluster goes on without this node: it was not heard of for too long, or had no majority."
@@ -98,20 +104,20 @@ final class Ending {
     }
 
     /**
-     * Waits until a node has ended; false if it does not once it is downed, as remoting waits for its streams without a limit, and with TLS
+     * Waits until a node has ended; false if it does not once it is downed or given up, as remoting waits for its streams without a limit, and with TLS
      * some may stay.
      */
-    static boolean isEnded(CompletableFuture<?> ended, BooleanSupplier isDowned, Duration patience) {
-        boolean wasDowned = false;
+    static boolean isEnded(CompletableFuture<?> ended, BooleanSupplier isForced, Duration patience) {
+        boolean wasForced = false;
         while (true) {
             try {
                 ended.get(patience.toMillis(), TimeUnit.MILLISECONDS);
                 return true;
             } catch (TimeoutException e) {
-                if (wasDowned) {
+                if (wasForced) {
                     return false;
                 }
-                wasDowned = isDowned.getAsBoolean();
+                wasForced = isForced.getAsBoolean();
             } catch (InterruptedException | ExecutionException e) {
                 return true;
             }

@@ -4,11 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.topgun.node.cluster.Membership;
+import io.topgun.node.vitals.Vitals;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,13 +43,43 @@ class EndingTest {
     @CsvSource({"other, error, 4", "other, exception, 0", "starting, exception, 4"})
     void shouldEndTheProcessWhenItsStartFailsOrAThreadDiesOfAnError(String thread, String failure, int code)
             throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder dying = new ProcessBuilder(
-                java, "-cp", System.getProperty("java.class.path"), DyingMain.class.getName(), thread, failure);
-        try (NodeProcess process =
-                new NodeProcess(dying.redirectErrorStream(true).start())) {
+        try (NodeProcess process = start(DyingMain.class, thread, failure)) {
             assertEquals(code, process.exitCode(15), process.output());
             assertTrue(process.output().contains("planted"), process.output());
+        }
+    }
+
+    /** With 0 a supervisor would take it for stopped on purpose. */
+    @Test
+    @Timeout(90)
+    void shouldEndWithAFailureWhenPekkoEndsTheActorSystem() throws Exception {
+        try (NodeProcess process = start(GivenUpMain.class)) {
+            assertEquals(4, process.exitCode(80), process.output());
+            assertTrue(process.output().contains("(its actor system)"), process.output());
+        }
+    }
+
+    private static NodeProcess start(Class<?> main, String... args) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ProcessBuilder builder = new ProcessBuilder(
+                java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), main.getName());
+        builder.command().addAll(List.of(args));
+        return new NodeProcess(builder.redirectErrorStream(true).start());
+    }
+
+    static final class GivenUpMain {
+        private GivenUpMain() {}
+
+        public static void main(String[] args) {
+            Outlet.install();
+            Config config = ConfigFactory.parseString(
+                            "pekko.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }")
+                    .withFallback(ConfigFactory.parseResources("topgun.conf"))
+                    .withFallback(ConfigFactory.load())
+                    .resolve();
+            ActorSystem<Object> system = ActorSystem.create(Behaviors.empty(), "topgun", config);
+            Ending.watch(new Membership(system), Vitals.of(system));
+            system.terminate(); // as remoting does
         }
     }
 

@@ -140,6 +140,11 @@ public final class Membership {
                 || endsFor(CoordinatedShutdown.clusterJoinUnsuccessfulReason());
     }
 
+    /** Whether Pekko ends this node of its own accord, as its remoting does when its streams fail again and again. */
+    public boolean isGivenUp() {
+        return endsFor(CoordinatedShutdown.actorSystemTerminateReason());
+    }
+
     private boolean endsFor(CoordinatedShutdown.Reason reason) {
         return CoordinatedShutdown.get(system)
                 .getShutdownReason()
