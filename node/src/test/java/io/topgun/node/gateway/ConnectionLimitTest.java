@@ -4,11 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.DefaultPromise;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class ConnectionLimitTest {
     @Test
@@ -37,5 +46,26 @@ class ConnectionLimitTest {
         var unused = last.close();
         port.runPendingTasks();
         assertTrue(port.config().isAutoRead());
+    }
+
+    @Test
+    void shouldLogNothingForAConnectionThatOutlivesThePortsLoop() throws InterruptedException {
+        EventExecutor loop = new DefaultEventExecutor();
+        EmbeddedChannel port = new EmbeddedChannel();
+        port.pipeline().addLast(loop, new ConnectionLimit(1, Long.MAX_VALUE));
+        EmbeddedChannel client = new EmbeddedChannel();
+        port.pipeline().fireChannelRead(client);
+        loop.shutdownGracefully(0, 10, TimeUnit.SECONDS).sync();
+        assertFalse(port.config().isAutoRead(), "it is counted");
+        Logger logger = (Logger) LoggerFactory.getLogger(DefaultPromise.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            client.close().sync();
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertEquals(List.of(), log.list);
     }
 }
