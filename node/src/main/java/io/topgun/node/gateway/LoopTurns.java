@@ -27,15 +27,15 @@ record LoopTurns(Turns intake, Turns reads) {
     /**
      * Of a loop whose node says when it has enough operations in hand.
      *
-     * @param lastIntakeMs the same for all loops of that node
+     * @param lastBookedMs the same for all loops of that node
      */
-    static LoopTurns of(ScheduledExecutorService loop, BooleanSupplier isCrowded, AtomicLong lastIntakeMs) {
+    static LoopTurns of(ScheduledExecutorService loop, BooleanSupplier isCrowded, AtomicLong lastBookedMs) {
         // Netty takes up what is scheduled, even for now, only behind a look at its sockets.
         ObjLongConsumer<Runnable> later = (task, ms) -> {
             var unused = loop.schedule(task, ms, TimeUnit.MILLISECONDS);
         };
         return new LoopTurns(
-                new Turns(INTAKE_ROUND_BYTES, isCrowded, lastIntakeMs, NodeClock::awakeMs, later),
+                new Turns(INTAKE_ROUND_BYTES, isCrowded, lastBookedMs, NodeClock::awakeMs, later),
                 new Turns(
                         READS_ROUND_BYTES,
                         () -> false,

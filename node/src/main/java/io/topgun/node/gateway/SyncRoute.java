@@ -69,14 +69,14 @@ public final class SyncRoute {
         SessionMetrics metrics = new SessionMetrics(registry);
         Map<EventExecutor, LoopTurns> turns = new ConcurrentHashMap<>();
         metrics.watch(turns.values());
-        AtomicLong lastIntakeMs = new AtomicLong(NodeClock.awakeMs());
+        AtomicLong lastBookedMs = new AtomicLong(NodeClock.awakeMs());
         this.shared = new SyncConnection.Shared(
                 settings,
                 metrics,
                 open,
                 new Answers(system, "answers"),
                 Compressor.create(metrics::saved),
-                loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded, lastIntakeMs)),
+                loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded, lastBookedMs)),
                 ports -> new Session(settings, host, grid, clock::nowMs, metrics, ports));
         // A node that does not sync cannot say that two have done so.
         Level together = alone == Level.PERSISTED ? Level.REPLICATED : alone;

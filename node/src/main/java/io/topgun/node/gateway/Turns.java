@@ -28,10 +28,11 @@ final class Turns {
     static final long LAPSE_MS = 250;
 
     private static final long CROWDED_LOOK_MS = 2;
+    private static final long UNBOOKED = Long.MAX_VALUE;
 
     private final int roundBytes;
     private final BooleanSupplier isNodeCrowded;
-    private final AtomicLong lastTurnMs;
+    private final AtomicLong lastBookedMs;
     private final LongSupplier clockMs;
     private final ObjLongConsumer<Runnable> loop;
     private final SequencedSet<Share> line = new LinkedHashSet<>();
@@ -40,6 +41,7 @@ final class Turns {
     private long givenBytes;
     private long allExpectedBytes;
     private long lapsedMs;
+    private long bookedMs = UNBOOKED;
     private boolean isRoundDue;
 
     /**
@@ -47,20 +49,20 @@ final class Turns {
      *
      * @param roundBytes given in a round, and expected at a time
      * @param isNodeCrowded whether the work piles up elsewhere
-     * @param lastTurnMs of all loops whose work piles up in the same place, which so share the turns that are given whatever does
+     * @param lastBookedMs of all loops whose work piles up in the same place, which so share the turns that are given whatever does
      * @param loop runs a task after so many milliseconds, and not before it has looked at its sockets
      */
     Turns(
             int roundBytes,
             BooleanSupplier isNodeCrowded,
-            AtomicLong lastTurnMs,
+            AtomicLong lastBookedMs,
             LongSupplier clockMs,
             ObjLongConsumer<Runnable> loop) {
         this.roundBytes = roundBytes;
         this.isNodeCrowded = isNodeCrowded;
         this.clockMs = clockMs;
         this.loop = loop;
-        this.lastTurnMs = lastTurnMs;
+        this.lastBookedMs = lastBookedMs;
         this.lapsedMs = clockMs.getAsLong();
     }
 
@@ -79,7 +81,16 @@ final class Turns {
     }
 
     private boolean hasTurn() {
-        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() - lastTurnMs.get() >= CROWDED_TURN_MS);
+        return givenBytes < roundBytes && (!isCrowded() || clockMs.getAsLong() >= book());
+    }
+
+    /** When this loop has a turn whatever piles up. If whoever looks first took it, a loop that is busy would never get one. */
+    private long book() {
+        if (bookedMs == UNBOOKED) {
+            long nowMs = clockMs.getAsLong();
+            bookedMs = lastBookedMs.updateAndGet(last -> Math.max(last + CROWDED_TURN_MS, nowMs));
+        }
+        return bookedMs;
     }
 
     private void onLineChanged() {
@@ -209,7 +220,9 @@ final class Turns {
             givenBytes += TURN_BYTES - creditBytes;
             creditBytes = TURN_BYTES;
             creditedMs = clockMs.getAsLong();
-            lastTurnMs.set(creditedMs);
+            if (creditedMs >= bookedMs) { // not before, or bookings would run ahead of the clock
+                bookedMs = UNBOOKED;
+            }
         }
 
         /** Its connection ends, and waits no more. */

@@ -15,8 +15,8 @@ final class ManualLoop {
         this(roundBytes, new AtomicLong());
     }
 
-    ManualLoop(int roundBytes, AtomicLong lastTurnMs) {
-        turns = new Turns(roundBytes, () -> isCrowded, lastTurnMs, () -> nowMs, (round, ms) -> rounds.add(round));
+    ManualLoop(int roundBytes, AtomicLong lastBookedMs) {
+        turns = new Turns(roundBytes, () -> isCrowded, lastBookedMs, () -> nowMs, (round, ms) -> rounds.add(round));
     }
 
     /** Runs the round that is due; false if none is. */

@@ -139,19 +139,39 @@ class TurnsTest {
 
     @Test
     void shouldGoOnNoFasterWithMoreLoopsAndNoSlowerWhereOnlyOneHasALine() {
-        AtomicLong lastTurnMs = new AtomicLong();
+        AtomicLong lastBookedMs = new AtomicLong();
         List<ManualLoop> loops =
-                List.of(new ManualLoop(ROUND_BYTES, lastTurnMs), new ManualLoop(ROUND_BYTES, lastTurnMs));
+                List.of(new ManualLoop(ROUND_BYTES, lastBookedMs), new ManualLoop(ROUND_BYTES, lastBookedMs));
         loops.forEach(each -> each.isCrowded = true);
         List<Worker> workers =
                 loops.stream().map(each -> new Worker(each, 1L << 30)).toList();
-        loops.forEach(each -> each.nowMs += Turns.CROWDED_TURN_MS);
-        loops.forEach(ManualLoop::round);
+        letTurnsPass(loops, 1);
         assertEquals(List.of(1L, 0L), turns(workers));
+        letTurnsPass(loops, 9);
+        assertEquals(List.of(5L, 5L), turns(workers), "though the first one always looks first");
         workers.getFirst().share.close();
-        loops.forEach(each -> each.nowMs += Turns.CROWDED_TURN_MS);
-        loops.forEach(ManualLoop::round);
-        assertEquals(List.of(1L, 1L), turns(workers));
+        letTurnsPass(loops, 10);
+        assertEquals(List.of(5L, 14L), turns(workers), "one was booked for the first");
+    }
+
+    private static void letTurnsPass(List<ManualLoop> loops, int turns) {
+        for (int i = 0; i < turns; i++) {
+            loops.forEach(each -> each.nowMs += Turns.CROWDED_TURN_MS);
+            loops.forEach(ManualLoop::round);
+        }
+    }
+
+    @Test
+    void shouldGoOnAsSoonHoweverOftenWorkHasPiledUpBefore() {
+        List<Worker> workers = lineUp(1);
+        for (int i = 0; i < 100; i++) {
+            loop.relieve();
+            loop.isCrowded = true;
+            loop.round();
+        }
+        long before = turns(workers).getFirst();
+        letTurnsPass(List.of(loop), 1);
+        assertEquals(List.of(before + 1), turns(workers));
     }
 
     @Test
