@@ -24,6 +24,7 @@ import io.topgun.node.cluster.Seeds;
 import io.topgun.node.gateway.Answers;
 import io.topgun.node.gateway.Draining;
 import io.topgun.node.gateway.EntryReads;
+import io.topgun.node.gateway.Forwarded;
 import io.topgun.node.gateway.GridSettings;
 import io.topgun.node.gateway.HttpRoutes;
 import io.topgun.node.gateway.HttpServer;
@@ -285,11 +286,12 @@ final class Node {
     }
 
     private NodeGrid grid(Peers peers, ActorRef<Hub.Command> hub) {
-        RemoteWrites.Ports ports =
-                new RemoteWrites.Ports(directory, replicas, peers, troubles::takesWrites, NodeClock::awakeMs);
+        Forwarded forwarded = new Forwarded(gridSettings.submitOpsMax());
+        RemoteWrites.Ports ports = new RemoteWrites.Ports(
+                directory, replicas, peers, forwarded, troubles::takesWrites, NodeClock::awakeMs);
         ActorRef<RemoteWrites.Command> writes = vitals.start(RemoteWrites.create(gridSettings, ports), "remote-writes");
         return new NodeGrid(new NodeGrid.Ports(
-                directory, replicas, incarnations, peers, hub, writes, clock, troubles::takesWrites));
+                directory, replicas, incarnations, peers, hub, writes, forwarded, clock, troubles::takesWrites));
     }
 
     private void sendAway(SyncRoute sync, String why) {

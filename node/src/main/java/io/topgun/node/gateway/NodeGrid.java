@@ -36,6 +36,7 @@ public final class NodeGrid implements Grid {
      *
      * @param incarnations of this node's store
      * @param writes takes the operations that no replica here does, or should
+     * @param forwarded counts these, until that is done with them
      * @param takesWrites whether the replicas of this node do
      */
     public record Ports(
@@ -45,6 +46,7 @@ public final class NodeGrid implements Grid {
             Peers peers,
             ActorRef<Hub.Command> hub,
             ActorRef<RemoteWrites.Command> writes,
+            Forwarded forwarded,
             NodeClock clock,
             BooleanSupplier takesWrites) {}
 
@@ -63,9 +65,9 @@ public final class NodeGrid implements Grid {
                 : ports.clock().fault();
     }
 
-    /** Whether backlogs are to wait, so that there is no {@link #fault} for those who write little. */
+    /** Whether backlogs are to wait, so that those who write little are not refused. */
     boolean isCrowded() {
-        return bytesInFlight.get() >= CROWDED_BYTES;
+        return bytesInFlight.get() >= CROWDED_BYTES || ports.forwarded().isCrowded();
     }
 
     @Override
@@ -80,8 +82,10 @@ public final class NodeGrid implements Grid {
             here.get().inbox().submit(apply);
         } else if (isAlone()) {
             apply.refuse(ErrorCode.OVERLOADED, "the partition has no replica here yet");
-        } else {
+        } else if (ports.forwarded().admit(apply.ops().size())) {
             ports.writes().tell(new RemoteWrites.Send(partition, apply));
+        } else {
+            apply.refuse(ErrorCode.OVERLOADED, "too many operations are on their way to other nodes");
         }
     }
 

@@ -51,7 +51,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     /** What is told. */
     public sealed interface Command {}
 
-    /** Operations that came in here. */
+    /** Operations that came in here, and were admitted as {@link Forwarded}. */
     record Send(int partition, Apply apply) implements Command {}
 
     /** A replica has answered. */
@@ -73,6 +73,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             Directory directory,
             LocalReplicas replicas,
             Peers peers,
+            Forwarded forwarded,
             BooleanSupplier takesWrites,
             LongSupplier nowMs) {}
 
@@ -112,7 +113,6 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     private final Laggards laggards;
     private ClusterView view;
     private long nextTag;
-    private int ops;
 
     /** Nothing on its way. */
     public static Behavior<Command> create(GridSettings settings, Ports ports) {
@@ -153,12 +153,6 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     }
 
     private void onSend(Send send) {
-        int more = send.apply().ops().size();
-        if (ops + more > settings.submitOpsMax()) {
-            send.apply().refuse(ErrorCode.OVERLOADED, "too many operations are on their way to other nodes");
-            return;
-        }
-        ops += more;
         long tag = nextTag++;
         InFlight one =
                 new InFlight(send.partition(), send.apply(), ports.nowMs().getAsLong());
@@ -362,6 +356,6 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
 
     private void done(long tag, InFlight one) {
         inFlight.remove(tag);
-        ops -= one.apply.ops().size();
+        ports.forwarded().release(one.apply.ops().size());
     }
 }

@@ -1,12 +1,14 @@
 package io.topgun.node.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
@@ -22,15 +24,18 @@ import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.Incarnations;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.Submission;
+import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Position;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +56,7 @@ class NodeGridTest {
             (to, partition, command) -> {},
             TestInbox.<Hub.Command>create().getRef(),
             writes.getRef(),
+            new Forwarded(10),
             clock,
             () -> clock.fault().isEmpty()));
 
@@ -66,6 +72,29 @@ class NodeGridTest {
         Apply apply = new Apply(List.of(), START, new Submission(1, Level.PERSISTED, done -> {}));
         grid.submit(PARTITION, apply);
         writes.expectMessage(new RemoteWrites.Send(PARTITION, apply));
+    }
+
+    @Test
+    void shouldHaveBacklogsWaitWellBeforeItRefusesToPassMoreOn() {
+        nodes.add(node("other"));
+        assertEquals(List.of(), refusalsOf(5));
+        assertFalse(grid.isCrowded());
+        assertEquals(List.of(), refusalsOf(1));
+        assertTrue(grid.isCrowded());
+        assertEquals(Collections.nCopies(5, ErrorCode.OVERLOADED), refusalsOf(5));
+        assertEquals(List.of(), refusalsOf(4));
+        assertEquals(3, writes.getAllReceived().size());
+    }
+
+    private List<ErrorCode> refusalsOf(int count) {
+        List<Op> ops = IntStream.range(0, count)
+                .mapToObj(id -> new Op(id, "m", "k", ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER)))
+                .toList();
+        List<ErrorCode> codes = new ArrayList<>();
+        Submission submission =
+                new Submission(1, Level.PERSISTED, done -> done.rejections().forEach(one -> codes.add(one.code())));
+        grid.submit(PARTITION, new Apply(ops, START, submission));
+        return codes;
     }
 
     @Test

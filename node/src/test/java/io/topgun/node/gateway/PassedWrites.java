@@ -1,5 +1,7 @@
 package io.topgun.node.gateway;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
@@ -44,11 +46,12 @@ abstract class PassedWrites {
     final Set<String> away = new HashSet<>();
     final Map<String, Delay> delays = new HashMap<>();
     final LocalReplicas replicas = new LocalReplicas();
+    final Forwarded forwarded = new Forwarded(10);
     private long nowMs;
 
     final BehaviorTestKit<RemoteWrites.Command> writes = BehaviorTestKit.create(RemoteWrites.create(
             new GridSettings(Duration.ofMillis(TIMEOUT_MS), 10, Duration.ofSeconds(5), Duration.ZERO),
-            new RemoteWrites.Ports(new Fixed(), replicas, new Links(), () -> true, () -> nowMs)));
+            new RemoteWrites.Ports(new Fixed(), replicas, new Links(), forwarded, () -> true, () -> nowMs)));
 
     /** Two others have the partition live, one catches up, one does not have it. */
     ClusterView view() {
@@ -101,6 +104,7 @@ abstract class PassedWrites {
             all.add(new Op(id, "m", "k" + id, ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER)));
         }
         Submission submission = new Submission(1, Level.REPLICATED, done::add);
+        assertTrue(forwarded.admit(ops));
         writes.run(new RemoteWrites.Send(PARTITION, new Apply(all, 99, submission)));
     }
 

@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -254,14 +255,13 @@ class RemoteWritesTest extends PassedWrites {
     }
 
     @Test
-    void shouldRefuseMoreThanItMayHaveOnTheWay() {
+    void shouldMakeRoomOnceForWhatIsAnswered() {
         send(8);
-        send(3);
-        assertEquals(11 - 8, codes().size());
-        assertEquals(Set.of(ErrorCode.OVERLOADED), Set.copyOf(codes()));
-        answer(sent.getFirst(), Level.PERSISTED);
-        send(3);
-        assertEquals(2, sent.size());
+        tick(TIMEOUT_MS);
+        assertFalse(forwarded.admit(3));
+        sent.forEach(each -> answer(each, Level.PERSISTED));
+        assertFalse(forwarded.admit(11));
+        assertTrue(forwarded.admit(10));
     }
 
     private Apply sendUpdate() {
