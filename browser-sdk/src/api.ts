@@ -232,7 +232,7 @@ export interface ClientOptions {
   readonly storage?: 'auto' | 'memory' | Store;
   /** Tells apart several local replicas of one address. Give each account its own, or the next one sees and sends what this one left. */
   readonly name?: string;
-  /** What counts as done. Without it the server's default. */
+  /** What counts as done. Without it the server's default. Where the server cannot reach it, as a lone node cannot `replicated`, writes wait, and the console says so. */
   readonly ack?: AckLevel;
   /**
    * Shown to the node. A function is asked whenever a node is reached, as for tokens that expire: where it fails, takes longer than 8 s

@@ -300,12 +300,10 @@ export class TopGunClient implements Client {
     this.#sender.goLive(welcome);
     this.#adopt();
     if (this.#ack !== undefined && this.#ack > welcome.highestLevel) {
-      const highest = LEVELS[welcome.highestLevel - 1];
-      const text = `the server reaches ${highest}`;
-      this.#connection.fail(new TopGunError('INVALID_OPTION', text));
-    } else {
-      this.#connection.changed();
+      // No error: the next node that joins may end it.
+      warn(`writes wait: the server reaches ${LEVELS[welcome.highestLevel - 1]} only`);
     }
+    this.#connection.changed();
   }
 
   /** What was written before the first contact was stamped by a clock that may have been behind. */

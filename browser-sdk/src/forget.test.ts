@@ -122,4 +122,15 @@ describe('a client that is to forget', () => {
     await map.loaded;
     expect([map.size, next.outbox.size]).toEqual([0, 0]);
   });
+
+  it('has a page that was kept for the Back button load anew, also where deleting fails', async () => {
+    const reload = vi.fn();
+    vi.stubGlobal('window', new EventTarget());
+    vi.stubGlobal('location', { reload });
+    const storage = new MemoryStore();
+    vi.spyOn(storage, 'forget').mockRejectedValue(new Error('planted'));
+    await expect(connect({ storage }).forget()).rejects.toMatchObject({ code: 'STORAGE_FAILED' });
+    window.dispatchEvent(Object.assign(new Event('pageshow'), { persisted: true }));
+    expect(reload).toHaveBeenCalledOnce();
+  });
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { connect } from '../test/support/clients.ts';
+import { connect, live } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 
 let said: string[];
@@ -35,6 +35,12 @@ it('the console tells of a write to a client that is closed, and so does its out
   client.outbox.onRejected(({ rejection }) => codes.push(rejection.code));
   expect(await notes.set('c', 1).local).toMatchObject({ ok: false, code: 'CLOSED' });
   expect(codes).toEqual(['CLOSED']);
+});
+
+it('the console tells of writes that wait for a level, which is no error', async () => {
+  const client = await live(connect({ ack: 'replicated' }));
+  expect(said).toEqual([expect.stringMatching('writes wait: the server reaches persisted only')]);
+  expect(client.connection.error).toBeUndefined();
 });
 
 it('the console tells once that no node is there', async () => {
