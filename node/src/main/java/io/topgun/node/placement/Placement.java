@@ -27,7 +27,7 @@ final class Placement {
     private final int replicationFactor;
     private final ToIntFunction<String> besides;
     private final ToIntFunction<String> capacity;
-    private final Set<String> hanging;
+    private final Set<String> closed;
 
     /**
      * The rule for some number of replicas per partition.
@@ -35,17 +35,17 @@ final class Placement {
      * @param replicationFactor replicas of each partition, where there are as many nodes
      * @param besides how many slots a node has besides those that the rule is shown, of other partitions
      * @param capacity for how many slots a node has memory: none moves to it beyond that, nor is placed there while another node has some
-     * @param hanging nodes on whose disks no replica would start for now: the same holds for them
+     * @param closed nodes that are to take no more for now, as where a disk hangs: the same holds for them
      */
     Placement(
-            int replicationFactor, ToIntFunction<String> besides, ToIntFunction<String> capacity, Set<String> hanging) {
+            int replicationFactor, ToIntFunction<String> besides, ToIntFunction<String> capacity, Set<String> closed) {
         if (replicationFactor < 1) {
             throw new IllegalArgumentException("Replication factor " + replicationFactor);
         }
         this.replicationFactor = replicationFactor;
         this.besides = besides;
         this.capacity = capacity;
-        this.hanging = hanging;
+        this.closed = closed;
     }
 
     /**
@@ -177,7 +177,7 @@ final class Placement {
                 .filter(node -> !holds(node.getValue(), partition))
                 .map(Map.Entry::getKey)
                 .filter(node -> share.need(sizes.getOrDefault(node, 0)) > need)
-                .filter(node -> sizes.getOrDefault(node, 0) < capacity.applyAsInt(node) && !hanging.contains(node))
+                .filter(node -> sizes.getOrDefault(node, 0) < capacity.applyAsInt(node) && !closed.contains(node))
                 .max(Comparator.<String>comparingInt(node -> share.need(sizes.getOrDefault(node, 0)))
                         .thenComparingLong(node -> rank(node, partition)));
     }
@@ -192,7 +192,7 @@ final class Placement {
 
     /** Whether no sibling of the slot is there, and it would start. */
     boolean mayHold(Slot slot, String node, Map<String, Set<Slot>> held) {
-        return !holds(held.getOrDefault(node, Set.of()), slot.partition()) && !hanging.contains(node);
+        return !holds(held.getOrDefault(node, Set.of()), slot.partition()) && !closed.contains(node);
     }
 
     private static boolean holds(Set<Slot> slots, int partition) {
@@ -204,7 +204,7 @@ final class Placement {
     }
 
     private boolean canStart(Map.Entry<String, Set<Slot>> node) {
-        return memoryLeft(node) > 0 && !hanging.contains(node.getKey());
+        return memoryLeft(node) > 0 && !closed.contains(node.getKey());
     }
 
     /** For how many more slots; below 0 by which part of its capacity it has too many, as what is spare goes by that. */

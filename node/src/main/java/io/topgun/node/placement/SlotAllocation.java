@@ -13,8 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
@@ -72,7 +74,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
             return noHome();
         }
         Map<String, Set<Slot>> held = held(current, now);
-        Placement placement = placement(now, Room.of(now));
+        Placement placement = placement(now, Room.of(now), NodeInfo::hangs);
         Optional<String> plan = target.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
         if (!demand.isWanted(slot.partition(), now, plan.isPresent() || current.containsKey(requester))) {
@@ -93,15 +95,15 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         return noHome(); // rather than beside a sibling, where one disk would hold two of the copies
     }
 
-    private Placement placement(ClusterView now, Room room) {
+    private Placement placement(ClusterView now, Room room, Predicate<NodeInfo> takesNone) {
         Map<String, Integer> capacities = new HashMap<>();
         now.nodes().forEach(node -> capacities.put(node.id().address(), room.capacity(node)));
-        Set<String> hanging = now.nodes().stream()
-                .filter(NodeInfo::hangs)
+        Set<String> closed = now.nodes().stream()
+                .filter(takesNone)
                 .map(node -> node.id().address())
                 .collect(Collectors.toSet());
         return new Placement(
-                replicationFactor, stripe::ofOthers, node -> capacities.getOrDefault(node, Partitions.COUNT), hanging);
+                replicationFactor, stripe::ofOthers, node -> capacities.getOrDefault(node, Partitions.COUNT), closed);
     }
 
     /** A failure would be logged each time, an answer that never comes is not: who still wants it asks again. */
@@ -134,7 +136,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         int movesMax = stripe.knowsOthers() && areHeardOf(held.keySet(), now) ? stripe.partOf(MOVES_MAX) - lacking : 0;
         planned.keySet().removeIf(slot -> !moving.contains(slot) && allLive.test(slot.partition())); // came to nothing
         Map<String, Set<Slot>> then = afterwards(held, moving);
-        Placement placement = placement(now, room);
+        Placement placement = placement(now, room, node -> node.hangs() || isComingBack(node, now));
         Set<Integer> unread =
                 slots(then, now, ReplicaState.STORED).map(Slot::partition).collect(Collectors.toSet());
         Set<Slot> ended = slots(then, now, ReplicaState.HANDED_OVER).collect(Collectors.toSet());
@@ -152,6 +154,13 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         stripe.holds(afterwards(held, moving));
         announce(moving, held, untold);
         return going;
+    }
+
+    /** Whether a node is about to get slots for what is on its disk. Until then it seems to lack its share, and would end up with two. */
+    private boolean isComingBack(NodeInfo node, ClusterView now) {
+        return IntStream.range(0, Partitions.COUNT)
+                .anyMatch(partition -> node.replicas().of(partition) == ReplicaState.STORED
+                        && !isSettled(now, partition, replicationFactor));
     }
 
     /** The slots whose nodes tell so of their partitions. */

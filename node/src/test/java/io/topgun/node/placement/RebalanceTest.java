@@ -231,6 +231,25 @@ class RebalanceTest {
         assertEquals(List.of("0#3"), surplusBeside(ReplicaState.HANDED_OVER));
     }
 
+    /** Of twenty nodes one has too few in each stripe for their lack to hold moves back. */
+    @Test
+    void shouldMoveNothingToANodeThatIsBackBeforeItHasItsOwnSlotsAgain() {
+        IntStream.rangeClosed(5, 20).forEach(node -> homes.put(REGIONS.of(node), new HashSet<>()));
+        tell();
+        movesUntilRest();
+        Set<String> own = homes.getOrDefault(Adapter.toClassic(fourth.ref()), Set.of());
+        Replicas stored = Replicas.NONE;
+        for (String slot : own) {
+            stored = stored.with(Slot.of(slot).partition(), ReplicaState.STORED);
+        }
+        Replicas onItsDisk = stored;
+        own.clear();
+        hearOfTheFourth(node -> node.with(onItsDisk));
+        rebalance();
+        rebalance(); // each stripe knows what the others hold by now
+        assertEquals(Set.of(), inProgress);
+    }
+
     @Test
     void shouldGiveNothingToANodeWhoseDiskHangsWhereAnotherCanTakeIt() {
         homes.put(REGIONS.of(5), new HashSet<>());
