@@ -18,6 +18,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class Downlink {
     static final long UNDER_WAY_BYTES_MAX = 16 << 20;
 
+    /** So much is told as received at a time. */
+    static final long RECEIPT_BYTES = 1 << 20;
+
     private static final int BUNDLE_BYTES = 128 << 10;
 
     private final ActorRef<Hub.Command> to;
@@ -125,8 +128,12 @@ final class Downlink {
         }
     }
 
-    /** Takes what waits, under the next number; nothing if it is left out. */
-    Optional<List<Forward>> take() {
+    /**
+     * Takes what waits, under the next number; nothing if it is left out.
+     *
+     * @param shareBytes of what all links may have on their way: each has a copy of its own, and a narrow network fills them all
+     */
+    Optional<List<Forward>> take(long shareBytes) {
         if (bundle.isEmpty()) {
             return Optional.empty();
         }
@@ -134,7 +141,7 @@ final class Downlink {
         Sent sent = new Sent(++number, bundleBytes);
         bundle.clear();
         bundleBytes = 0;
-        if (underWayBytes >= UNDER_WAY_BYTES_MAX) {
+        if (underWayBytes >= Math.clamp(shareBytes, 2 * RECEIPT_BYTES, UNDER_WAY_BYTES_MAX)) {
             return Optional.empty();
         }
         underWay.add(sent);

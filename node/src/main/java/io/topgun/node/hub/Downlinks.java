@@ -11,6 +11,8 @@ import java.util.Map;
 final class Downlinks {
     /** A node that says nothing for so long has forgotten us, or is gone. */
     private static final long SILENT_MS = 30_000;
+    /** Of all links together. */
+    static final long UNDER_WAY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     private final NodeId self;
     private final Peers peers;
@@ -103,7 +105,7 @@ final class Downlinks {
     }
 
     private void send(Downlink link) {
-        link.take()
+        link.take(UNDER_WAY_BYTES_MAX / byNode.size())
                 .ifPresent(changes ->
                         peers.reply(link.to().narrow(), new Hub.Forwarded(self, link.born(), link.number(), changes)));
     }

@@ -149,7 +149,7 @@ final class Uplink {
 
     /** Whether so much has come that the other hub is to know before the next tick. */
     boolean isReceiptDue() {
-        return untoldBytes >= Downlink.UNDER_WAY_BYTES_MAX / 16;
+        return untoldBytes >= Downlink.RECEIPT_BYTES;
     }
 
     /** What has come, as a node tells it now; nothing if it has told that. */
