@@ -66,6 +66,11 @@ public final class BackupCommand {
         for (String node : nodes) {
             exitCode |= backUp(node);
         }
+        if (cluster.path("lackingNodes").asInt() > 0) {
+            // It may be that small, or have gone on without the others: it cannot tell.
+            System.err.println("topgun backup: " + url + " knows of fewer nodes than there are to be replicas, "
+                    + nodes.size() + ": if there are more it is cut off from them, and what they took is not saved");
+        }
         int missing = cluster.path("withoutLiveReplica").size();
         if (missing > 0) {
             System.err.println(

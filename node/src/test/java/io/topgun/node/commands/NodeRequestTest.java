@@ -63,15 +63,33 @@ class NodeRequestTest {
     @ParameterizedTest
     @CsvSource({"200, text/html, <h1>Sign in", "403, text/html, <h1>Forbidden", "502, text/plain, ''"})
     void shouldTellOfAProxyThatAnswersAndCallThatNoBackup(int status, String type, String body) throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String said = complaintOfBackup(1, "--url", answerOnce(server, status, type, body.length(), body));
+            assertTrue(said.contains("/backup, with status " + status), said);
+            assertFalse(said.contains("<h1>"), said);
+        }
+    }
+
+    @Test
+    void shouldWarnThatAllMayBeAPartWhereNodesAreLacking() throws IOException {
+        try (ServerSocket asked = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket told = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String status = "{\"complete\": true, \"lackingNodes\": 2, \"nodes\": [{\"url\": \"%s\"}]}"
+                    .formatted(answerOnce(told, 200, "text/plain", 5, "made\n"));
+            String said = complaintOfBackup(0, "--all", "--url", answerOnce(asked, status.length(), status));
+            assertTrue(said.contains("if there are more it is cut off"), said);
+        }
+    }
+
+    private static String complaintOfBackup(int exitCode, String... args) {
         PrintStream before = System.err;
         ByteArrayOutputStream said = new ByteArrayOutputStream();
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            System.setErr(new PrintStream(said, true, US_ASCII));
-            assertEquals(1, BackupCommand.run(List.of("--url", answerOnce(server, status, type, body.length(), body))));
+        System.setErr(new PrintStream(said, true, US_ASCII));
+        try {
+            assertEquals(exitCode, BackupCommand.run(List.of(args)));
         } finally {
             System.setErr(before);
         }
-        assertTrue(said.toString(US_ASCII).contains("/backup, with status " + status), said.toString(US_ASCII));
-        assertFalse(said.toString(US_ASCII).contains("<h1>"));
+        return said.toString(US_ASCII);
     }
 }
