@@ -86,7 +86,7 @@ final class Importer {
     }
 
     /**
-     * A new run is to send all rows: with later stamps, or with the same to another node, as nothing tells that it is of the same cluster.
+     * A new run is to send all rows: with later stamps, or with the same to another node, as nothing tells that it is of the same cluster, or under other limits.
      */
     record Again(Message.Welcome welcome) implements End {}
 
@@ -104,12 +104,17 @@ final class Importer {
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
         Optional<ResumeState> earlier = ResumeState.load(stateFile);
         this.stamps = earlier.isPresent() ? Stamps.KEPT : Stamps.NEW;
-        this.state = earlier.orElseGet(() -> newState(welcome.serverMs())).at(welcome.nodeId());
+        this.state = earlier.orElseGet(() -> newState(welcome.serverMs())).at(welcome.nodeId(), welcome.limits());
         state.save(stateFile);
     }
 
     private ResumeState newState(long serverMs) {
-        return new ResumeState(Stamp.time(serverMs, 0), uplink.writer(), welcome.nodeId(), 0);
+        return new ResumeState(
+                Stamp.time(serverMs, 0),
+                uplink.writer(),
+                welcome.nodeId(),
+                welcome.limits().toString(),
+                0);
     }
 
     /**
@@ -131,7 +136,7 @@ final class Importer {
             Optional<Message.Welcome> again = uplink.isUp() ? Optional.empty() : uplink.tryAgain();
             if (again.isPresent()) {
                 welcome = again.get();
-                if (!welcome.nodeId().equals(state.nodeId())) {
+                if (!state.at(welcome.nodeId(), welcome.limits()).equals(state)) {
                     return new Again(welcome);
                 }
                 level = welcome.highestLevel();

@@ -2,6 +2,7 @@ package io.topgun.node.imports;
 
 import io.topgun.crdt.Stamp;
 import io.topgun.node.files.WholeFile;
+import io.topgun.protocol.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Reader;
@@ -16,9 +17,10 @@ import java.util.Properties;
  *
  * @param baseTime time of the stamp of row 0
  * @param nodeId node that has persisted the rows
+ * @param limits of that node, as text: rows that are beyond them count as done
  * @param rows how many rows from the start are done with
  */
-record ResumeState(long baseTime, String writer, String nodeId, long rows) {
+record ResumeState(long baseTime, String writer, String nodeId, String limits, long rows) {
 
     ResumeState {
         if (!Stamp.isWriter(writer) || rows < 0) {
@@ -31,12 +33,13 @@ record ResumeState(long baseTime, String writer, String nodeId, long rows) {
     }
 
     ResumeState withRows(long done) {
-        return new ResumeState(baseTime, writer, nodeId, done);
+        return new ResumeState(baseTime, writer, nodeId, limits, done);
     }
 
-    /** The state to go on with at this node: another one may not have what the first one persisted. */
-    ResumeState at(String node) {
-        return nodeId.equals(node) ? this : new ResumeState(baseTime, writer, node, 0);
+    /** The state to go on with at this node: another one may not have what the first one persisted, and other limits may let in what was left out. */
+    ResumeState at(String node, Limits now) {
+        boolean isSame = nodeId.equals(node) && limits.equals(now.toString());
+        return isSame ? this : new ResumeState(baseTime, writer, node, now.toString(), 0);
     }
 
     /** The state in a file; empty if there is none, or none that can be read. */
@@ -51,6 +54,7 @@ record ResumeState(long baseTime, String writer, String nodeId, long rows) {
                     Long.parseLong(text.getProperty("baseTime", "")),
                     text.getProperty("writer", ""),
                     text.getProperty("nodeId", ""),
+                    text.getProperty("limits", ""),
                     Long.parseLong(text.getProperty("rows", ""))));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // a new import with new stamps is always right
@@ -63,6 +67,7 @@ record ResumeState(long baseTime, String writer, String nodeId, long rows) {
         text.setProperty("baseTime", Long.toString(baseTime));
         text.setProperty("writer", writer);
         text.setProperty("nodeId", nodeId);
+        text.setProperty("limits", limits);
         text.setProperty("rows", Long.toString(rows));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         text.store(bytes, "Where a TopGun import goes on");

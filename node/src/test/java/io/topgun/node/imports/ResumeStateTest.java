@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ResumeStateTest {
-    private static final ResumeState STATE = new ResumeState(Stamp.time(1_000, 65_535), "w1", "node-a", 42);
+    private static final ResumeState STATE = new ResumeState(
+            Stamp.time(1_000, 65_535), "w1", "node-a", Limits.defaults().toString(), 42);
 
     @TempDir
     Path directory;
@@ -50,10 +52,18 @@ class ResumeStateTest {
 
     @Test
     void shouldStartAgainWithTheSameStampsWhenTheNodeIsAnother() {
-        assertEquals(STATE, STATE.at("node-a"));
-        ResumeState elsewhere = STATE.at("node-b");
+        assertEquals(STATE, STATE.at("node-a", Limits.defaults()));
+        ResumeState elsewhere = STATE.at("node-b", Limits.defaults());
         assertEquals(0, elsewhere.rows());
         assertEquals(STATE.stampOf(7), elsewhere.stampOf(7));
+    }
+
+    @Test
+    void shouldStartAgainWithTheSameStampsWhenTheLimitsAreOthers() {
+        ResumeState anew = STATE.at(
+                "node-a", new Limits(32_768, 10_000, 128, 1_024, 16_384, 1_024, 1_024, 1_024, 32, 1, 1, 60_000));
+        assertEquals(0, anew.rows());
+        assertEquals(STATE.stampOf(7), anew.stampOf(7));
     }
 
     @Test
