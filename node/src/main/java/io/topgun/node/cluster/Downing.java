@@ -4,11 +4,11 @@ import io.topgun.node.clock.NodeClock;
 import io.topgun.node.vitals.Vitals;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -41,7 +41,9 @@ final class Downing {
         REACHABLE,
         /** Reachable, and without a vote yet. */
         JOINING,
-        /** It has not seen the latest gossip, and has not answered yet or gets no heartbeats, as each sends them to nine others only. */
+        /** It has not answered yet or gets no heartbeats, as each sends them to nine others only, and has seen the latest gossip. */
+        HEARD_OF,
+        /** The same of one that has not seen it. */
         UNKNOWN,
         /** This node does not hear it, but it takes part in the gossip by way of others; it has joined later than this one. */
         INDIRECT,
@@ -54,9 +56,13 @@ final class Downing {
             return this == INDIRECT || this == INDIRECT_OLDER || this == SILENT;
         }
 
+        boolean isHeard() {
+            return this == REACHABLE || this == JOINING;
+        }
+
         int vote() {
             return switch (this) {
-                case REACHABLE -> 1;
+                case REACHABLE, HEARD_OF -> 1;
                 case JOINING -> 0;
                 case UNKNOWN, INDIRECT, INDIRECT_OLDER, SILENT -> -1;
             };
@@ -65,7 +71,7 @@ final class Downing {
 
     private final NodeId self;
     private final long patienceMs;
-    private final Map<NodeId, Long> unheardSinceMs = new HashMap<>();
+    private final Map<NodeId, Long> unheardSinceMs = new TreeMap<>();
     private boolean wasMinority;
     private long notBeforeMs = Long.MIN_VALUE;
 
@@ -74,27 +80,42 @@ final class Downing {
         this.patienceMs = patience.toMillis();
     }
 
-    /** Takes note of the other members; those that are to be given up now. */
+    /** Takes note of the other members; those that are to be given up now, or this node itself. */
     List<NodeId> look(SortedMap<NodeId, Contact> others, long nowMs) {
-        if (wasMinority && unheardSinceMs.keySet().stream().anyMatch(node -> others.get(node) == Contact.REACHABLE)) {
-            notBeforeMs = nowMs + HEALING_MS;
-        }
-        unheardSinceMs
-                .keySet()
-                .removeIf(node -> !others.getOrDefault(node, Contact.UNKNOWN).isUnheard());
+        note(others, nowMs);
         int lead = 1 + others.values().stream().mapToInt(Contact::vote).sum();
+        // A single link brings the gossip of all: those that get its heartbeats show how many this node reaches.
+        long heard = 1 + others.values().stream().filter(Contact::isHeard).count();
+        wasMinority = lead < 0 || unheardSinceMs.size() > heard;
+        if (wasMinority) {
+            // The resolver counts for this side all that are not reported, and would end those that are.
+            boolean isTakenForMajority = 2 * unheardSinceMs.size() <= 1 + others.size();
+            return isTakenForMajority && overdue(node -> true, nowMs).size() > heard ? List.of(self) : List.of();
+        }
         boolean isSecondHalf = lead == 0 && !hasLowest(others);
-        List<NodeId> overdue = new ArrayList<>();
+        return overdue(
+                node -> others.get(node) == Contact.SILENT ? isSecondHalf : others.get(node) == Contact.INDIRECT_OLDER,
+                nowMs);
+    }
+
+    private void note(SortedMap<NodeId, Contact> others, long nowMs) {
+        unheardSinceMs.keySet().retainAll(others.keySet());
         others.forEach((node, contact) -> {
             if (contact.isUnheard()) {
-                long dueMs = Math.max(notBeforeMs, unheardSinceMs.computeIfAbsent(node, first -> nowMs) + patienceMs);
-                boolean givesWay = contact == Contact.SILENT ? isSecondHalf : contact == Contact.INDIRECT_OLDER;
-                if (lead >= 0 && nowMs >= dueMs + (givesWay ? GIVING_WAY_MS : 0)) {
-                    overdue.add(node);
-                }
+                unheardSinceMs.putIfAbsent(node, nowMs);
+            } else if (unheardSinceMs.remove(node) != null && wasMinority) {
+                notBeforeMs = nowMs + HEALING_MS;
             }
         });
-        wasMinority = lead < 0;
+    }
+
+    private List<NodeId> overdue(Predicate<NodeId> givesWayTo, long nowMs) {
+        List<NodeId> overdue = new ArrayList<>();
+        unheardSinceMs.forEach((node, sinceMs) -> {
+            if (nowMs >= Math.max(notBeforeMs, sinceMs + patienceMs) + (givesWayTo.test(node) ? GIVING_WAY_MS : 0)) {
+                overdue.add(node);
+            }
+        });
         return overdue;
     }
 
@@ -118,7 +139,11 @@ final class Downing {
             return;
         }
         for (NodeId node : look(contacts(cluster), NodeClock.awakeMs())) {
-            LOG.warn("{} does not answer: the cluster goes on without it", node.hostPort());
+            if (node.equals(self)) {
+                LOG.warn("This node reaches too few of the others: see to its network");
+            } else {
+                LOG.warn("{} does not answer: the cluster goes on without it", node.hostPort());
+            }
             cluster.down(AddressFromURIString.parse(node.address()));
         }
     }
@@ -141,10 +166,14 @@ final class Downing {
             Contact indirect = member.isOlderThan(cluster.selfMember()) ? Contact.INDIRECT_OLDER : Contact.INDIRECT;
             return isGossiping ? indirect : Contact.SILENT;
         }
-        if (!isGossiping && !cluster.failureDetector().isMonitoring(member.address())) {
+        boolean hasAnswered = cluster.failureDetector().isMonitoring(member.address());
+        if (!isGossiping && !hasAnswered) {
             return Contact.UNKNOWN;
         }
-        return hasVote(member) ? Contact.REACHABLE : Contact.JOINING;
+        if (!hasVote(member)) {
+            return Contact.JOINING;
+        }
+        return hasAnswered ? Contact.REACHABLE : Contact.HEARD_OF;
     }
 
     private static boolean hasVote(Member member) {

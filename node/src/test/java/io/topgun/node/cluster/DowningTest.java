@@ -1,5 +1,6 @@
 package io.topgun.node.cluster;
 
+import static io.topgun.node.cluster.Downing.Contact.HEARD_OF;
 import static io.topgun.node.cluster.Downing.Contact.INDIRECT;
 import static io.topgun.node.cluster.Downing.Contact.INDIRECT_OLDER;
 import static io.topgun.node.cluster.Downing.Contact.JOINING;
@@ -110,6 +111,29 @@ class DowningTest {
     }
 
     @Test
+    void shouldGiveItselfUpBeforeItsResolverWouldEndThoseThatItMisses() {
+        assertEquals(List.of(), givenUpFirst(INDIRECT, SILENT, HEARD_OF, HEARD_OF, HEARD_OF));
+        assertEquals(List.of(2L), look(RESOLVER_MS - 1, INDIRECT, SILENT, HEARD_OF, HEARD_OF, HEARD_OF));
+        assertEquals(List.of(2L), look(RESOLVER_MS - 1, SILENT, SILENT, UNKNOWN, UNKNOWN, UNKNOWN));
+    }
+
+    @Test
+    void shouldNotGiveItselfUpInTheMomentInWhichACutHeals() {
+        assertEquals(List.of(), givenUpFirst(SILENT, SILENT, SILENT, UNKNOWN, UNKNOWN));
+        assertEquals(List.of(), look(RESOLVER_MS - 1, INDIRECT, INDIRECT, HEARD_OF, HEARD_OF, HEARD_OF));
+    }
+
+    @Test
+    void shouldCountThoseThatItHearsOfWhileItHearsHalfOfTheRest() {
+        assertEquals(List.of(1L), givenUpInTheEnd(SILENT, UNKNOWN, HEARD_OF));
+    }
+
+    @Test
+    void shouldNotTakeItselfForCutOffWhereAllThatItHearsAreJoining() {
+        assertEquals(List.of(1L, 3L), givenUpInTheEnd(SILENT, SILENT, HEARD_OF, JOINING));
+    }
+
+    @Test
     void shouldGiveUpTheYoungerOfTwoThatCannotReachEachOtherFirst() {
         assertEquals(List.of(1L), givenUpFirst(INDIRECT, INDIRECT_OLDER, REACHABLE, REACHABLE));
         assertEquals(List.of(1L, 3L), look(RESOLVER_MS - 1, INDIRECT, INDIRECT_OLDER, REACHABLE, REACHABLE));
@@ -133,6 +157,23 @@ class DowningTest {
             Thread.sleep(FIRST_CONTACT_MS); // how long the fault lasts
             cluster.drop(1, late, false);
             cluster.awaitOnly(0, 3);
+        }
+    }
+
+    /** By the gossip that one link brings it would take all but those that it sends heartbeats to for its side. */
+    @Test
+    @Tag("slow")
+    void shouldEndOnlyTheNodeOfALargeClusterThatReachesASingleOtherOne() throws InterruptedException {
+        try (BareCluster cluster = new BareCluster()) {
+            cluster.start(12);
+            Thread.sleep(
+                    FIRST_CONTACT_MS); // for so long Pekko makes up first heartbeats of those that were its neighbours
+            // meanwhile
+            for (int other = 2; other < 12; other++) {
+                cluster.drop(0, other, true);
+                cluster.drop(other, 0, true);
+            }
+            cluster.awaitOnly(1, 12);
         }
     }
 
