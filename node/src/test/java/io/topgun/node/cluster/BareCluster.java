@@ -12,10 +12,13 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
+import scala.Option;
 
 /** Members with a node's settings and its rules of who stays, and nothing else of it; the first has the lowest address. */
 final class BareCluster implements AutoCloseable {
@@ -59,14 +62,24 @@ final class BareCluster implements AutoCloseable {
     /** Drops what one node sends to another, or no longer. */
     @SuppressWarnings("deprecation") // the test mode of Artery still takes the commands of classic remoting
     void drop(int from, int to, boolean drops) {
-        ((RemoteActorRefProvider) ((ExtendedActorSystem) nodes.get(from).classicSystem()).provider())
-                .transport()
+        transport(from)
                 .managementCommand(new ThrottlerTransportAdapter.SetThrottle(
                         nodes.get(to).address(),
                         ThrottlerTransportAdapter.sendDirection(),
                         drops
                                 ? ThrottlerTransportAdapter.blackholeThrottleMode()
                                 : ThrottlerTransportAdapter.unthrottledThrottleMode()));
+    }
+
+    /** Has a node take another for gone in order, as one that is ending does with all others after some seconds. */
+    void forget(int by, int other) {
+        UniqueAddress gone = Cluster.get(nodes.get(other)).selfMember().uniqueAddress();
+        transport(by).quarantine(gone.address(), Option.apply(gone.longUid()), "member removed", true);
+    }
+
+    private ArteryTransport transport(int index) {
+        ExtendedActorSystem system = (ExtendedActorSystem) nodes.get(index).classicSystem();
+        return (ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport();
     }
 
     /** Waits until the nodes from one index up to another are up, and know of no other. */

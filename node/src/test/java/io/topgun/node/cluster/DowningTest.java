@@ -177,6 +177,17 @@ class DowningTest {
         }
     }
 
+    /** Red with {@code propagate-harmless-quarantine-events}. */
+    @Test
+    @Tag("slow")
+    void shouldNotEndANodeBecauseAnotherOneIsSlowToEnd() {
+        try (BareCluster cluster = new BareCluster()) {
+            cluster.start(3);
+            cluster.forget(2, 1);
+            cluster.awaitOnly(0, 2);
+        }
+    }
+
     /** Red without {@link Downing}, and red with {@code down-all-when-unstable}. */
     @Test
     @Tag("slow")
