@@ -82,9 +82,9 @@ final class Ending {
     private static void exitOnceEnded(Membership membership) {
         boolean isEnded = isEnded(
                 membership.whenEnded().toCompletableFuture(),
-                () -> membership.isDowned() || membership.isGivenUp(),
+                () -> membership.isDowned() || membership.isTerminated(),
                 PATIENCE);
-        if (membership.isGivenUp()) {
+        if (membership.isTerminated()) {
             haltWithout("its actor system");
         }
         if (membership.isDowned()) {
@@ -104,7 +104,7 @@ final class Ending {
     }
 
     /**
-     * Waits until a node has ended; false if it does not once it is downed or given up, as remoting waits for its streams without a limit, and with TLS
+     * Waits until a node has ended; false if it does not once it is downed or terminated, as remoting waits for its streams without a limit, and with TLS
      * some may stay.
      */
     static boolean isEnded(CompletableFuture<?> ended, BooleanSupplier isForced, Duration patience) {

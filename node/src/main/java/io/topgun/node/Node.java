@@ -24,7 +24,7 @@ import io.topgun.node.cluster.Seeds;
 import io.topgun.node.gateway.Answers;
 import io.topgun.node.gateway.Draining;
 import io.topgun.node.gateway.EntryReads;
-import io.topgun.node.gateway.Forwarded;
+import io.topgun.node.gateway.ForwardedOps;
 import io.topgun.node.gateway.GridSettings;
 import io.topgun.node.gateway.HttpRoutes;
 import io.topgun.node.gateway.HttpServer;
@@ -286,7 +286,7 @@ final class Node {
     }
 
     private NodeGrid grid(Peers peers, ActorRef<Hub.Command> hub) {
-        Forwarded forwarded = new Forwarded(gridSettings.submitOpsMax());
+        ForwardedOps forwarded = new ForwardedOps(gridSettings.submitOpsMax());
         RemoteWrites.Ports ports = new RemoteWrites.Ports(
                 directory, replicas, peers, forwarded, troubles::takesWrites, NodeClock::awakeMs);
         ActorRef<RemoteWrites.Command> writes = vitals.start(RemoteWrites.create(gridSettings, ports), "remote-writes");

@@ -53,7 +53,7 @@ class EndingTest {
     @Test
     @Timeout(90)
     void shouldEndWithAFailureWhenPekkoEndsTheActorSystem() throws Exception {
-        try (NodeProcess process = start(GivenUpMain.class)) {
+        try (NodeProcess process = start(TerminatedMain.class)) {
             assertEquals(4, process.exitCode(80), process.output());
             assertTrue(process.output().contains("(its actor system)"), process.output());
         }
@@ -67,8 +67,8 @@ class EndingTest {
         return new NodeProcess(builder.redirectErrorStream(true).start());
     }
 
-    static final class GivenUpMain {
-        private GivenUpMain() {}
+    static final class TerminatedMain {
+        private TerminatedMain() {}
 
         public static void main(String[] args) {
             Outlet.install();

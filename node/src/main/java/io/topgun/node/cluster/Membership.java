@@ -141,7 +141,7 @@ public final class Membership {
     }
 
     /** Whether Pekko ends this node of its own accord, as its remoting does when its streams fail again and again. */
-    public boolean isGivenUp() {
+    public boolean isTerminated() {
         return endsFor(CoordinatedShutdown.actorSystemTerminateReason());
     }
 

@@ -46,7 +46,7 @@ public final class NodeGrid implements Grid {
             Peers peers,
             ActorRef<Hub.Command> hub,
             ActorRef<RemoteWrites.Command> writes,
-            Forwarded forwarded,
+            ForwardedOps forwarded,
             NodeClock clock,
             BooleanSupplier takesWrites) {}
 

@@ -51,7 +51,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
     /** What is told. */
     public sealed interface Command {}
 
-    /** Operations that came in here, and were admitted as {@link Forwarded}. */
+    /** Operations that came in here, and were admitted as {@link ForwardedOps}. */
     record Send(int partition, Apply apply) implements Command {}
 
     /** A replica has answered. */
@@ -73,7 +73,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             Directory directory,
             LocalReplicas replicas,
             Peers peers,
-            Forwarded forwarded,
+            ForwardedOps forwarded,
             BooleanSupplier takesWrites,
             LongSupplier nowMs) {}
 

@@ -56,7 +56,7 @@ class NodeGridTest {
             (to, partition, command) -> {},
             TestInbox.<Hub.Command>create().getRef(),
             writes.getRef(),
-            new Forwarded(10),
+            new ForwardedOps(10),
             clock,
             () -> clock.fault().isEmpty()));
 

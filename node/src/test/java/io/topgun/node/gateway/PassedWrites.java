@@ -46,7 +46,7 @@ abstract class PassedWrites {
     final Set<String> away = new HashSet<>();
     final Map<String, Delay> delays = new HashMap<>();
     final LocalReplicas replicas = new LocalReplicas();
-    final Forwarded forwarded = new Forwarded(10);
+    final ForwardedOps forwarded = new ForwardedOps(10);
     private long nowMs;
 
     final BehaviorTestKit<RemoteWrites.Command> writes = BehaviorTestKit.create(RemoteWrites.create(

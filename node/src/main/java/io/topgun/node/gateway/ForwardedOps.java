@@ -3,12 +3,12 @@ package io.topgun.node.gateway;
 import java.util.concurrent.Semaphore;
 
 /** The bound on operations that are on their way to other nodes; for any thread. They count from when an event loop has them. */
-public final class Forwarded {
+public final class ForwardedOps {
     private final int opsMax;
     private final Semaphore room;
 
     /** None so far. */
-    public Forwarded(int opsMax) {
+    public ForwardedOps(int opsMax) {
         this.opsMax = opsMax;
         this.room = new Semaphore(opsMax);
     }
