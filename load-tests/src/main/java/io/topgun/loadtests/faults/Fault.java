@@ -74,6 +74,8 @@ public enum Fault {
     LOSSY(3),
     /** The connections between one and the others are reset again and again, as by a firewall that forgets them. */
     RESETS(3),
+    /** One connection between two nodes loses all its packets for good, while heartbeats and new connections pass. */
+    BLACK_HOLE(3),
     /** The links between one and the others carry less than is written. */
     NARROW(3),
     /** One is halted again and again, for long enough to be missed; it is given up only if it is not heard in between. */
@@ -156,6 +158,7 @@ public enum Fault {
                     ONE_WAY,
                     LOSSY,
                     RESETS,
+                    BLACK_HOLE,
                     NARROW,
                     BEHIND -> Network.missing();
             case ALONE ->

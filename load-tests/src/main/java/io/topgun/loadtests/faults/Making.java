@@ -183,6 +183,10 @@ final class Making {
                 hold(IMPAIRED_MS);
                 network.heal();
             }
+            case BLACK_HOLE -> {
+                network.blackHole(node, grid.others(node).getFirst()); // nobody heals that
+                hold(IMPAIRED_MS);
+            }
             case NARROW -> {
                 network.narrow(node, grid.others(node), NARROW_KILOBYTES);
                 hold(IMPAIRED_MS);

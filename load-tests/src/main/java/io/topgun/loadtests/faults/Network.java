@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -21,6 +22,8 @@ final class Network {
 
     private static final String COUNTS = "topgun_counts";
     private static final Pattern BYTES = Pattern.compile("bytes (\\d+)");
+    /** The own port of a connection, and on the next line how many segments it has sent. */
+    private static final Pattern SENT = Pattern.compile("ESTAB.*?:(\\d+) .*\\n.*data_segs_out:(\\d+)");
 
     private boolean isCut;
 
@@ -51,6 +54,16 @@ final class Network {
     /** From now on so many per cent of these packets end their connection; only their sender is told. */
     void reset(Victim node, List<Victim> others, int percent) throws InterruptedException {
         filterSome(node, others, percent, "reject with tcp reset");
+    }
+
+    /** From now on the connection loses all packets on which one node has sent most to the other. */
+    void blackHole(Victim from, Victim to) throws IOException, InterruptedException {
+        String port = SENT.matcher(Tool.output("ss", "-Htni", "src", from.host(), "dst", to.seed()))
+                .results()
+                .max(Comparator.comparingLong(connection -> Long.parseLong(connection.group(2))))
+                .orElseThrow(() -> new IOException(from + " has no connection to " + to))
+                .group(1);
+        filter(from, to, "tcp sport " + port + " drop");
     }
 
     /**
