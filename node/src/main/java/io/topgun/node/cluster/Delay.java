@@ -8,7 +8,7 @@ package io.topgun.node.cluster;
  * @param largeMs on that of large messages
  */
 public record Delay(long ordinaryMs, long largeMs) {
-    /** One connection may carry nothing for a quarter of an hour while the others are sound: what was lost on these is asked for sooner. */
+    /** One lane may carry nothing however often it connects, while the other is sound: what was lost on that is asked for after all. */
     public static final long MS_MAX = 600_000;
 
     /** Of a link that is free. */

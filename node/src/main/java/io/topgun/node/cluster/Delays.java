@@ -16,13 +16,6 @@ final class Delays {
     /** Far less, too, than the minutes after which a firewall or a translator of addresses forgets an idle connection. */
     static final Duration PROBE_EVERY = Duration.ofSeconds(2);
 
-    /** The way to a gate of a node, and back. */
-    record Lane(String address, String gate) {
-        String path() {
-            return address + "/system/" + gate;
-        }
-    }
-
     /** When the last probe left that is back. */
     private final ConcurrentMap<Lane, Long> answeredMs = new ConcurrentHashMap<>();
 

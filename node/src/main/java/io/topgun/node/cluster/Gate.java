@@ -5,6 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -55,12 +57,23 @@ final class Gate extends AbstractBehavior<Parcel> {
     }
 
     private Behavior<Parcel> onParcel(Parcel parcel) {
+        giveReceipt();
         if (parcel.index() == 0 && parcel.isLast()) {
             open(parcel.bytes());
         } else {
             onPart(parcel);
         }
         return this;
+    }
+
+    /** A parcel asks for one by having a sender, which a node of an earlier version does not look at. */
+    private void giveReceipt() {
+        var classic = Adapter.toClassic(getContext());
+        ActorPath sender = classic.sender().path();
+        if (sender.address().hasGlobalScope()) {
+            classic.actorSelection(sender)
+                    .tell(new Receipt(getContext().getSystem().address().toString()), ActorRef.noSender());
+        }
     }
 
     private void onPart(Parcel part) {

@@ -1,23 +1,14 @@
 package io.topgun.node.cluster;
 
-import io.topgun.node.clock.NodeClock;
 import io.topgun.node.vitals.Vitals;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.ActorIdentity;
-import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
@@ -29,70 +20,33 @@ import org.apache.pekko.serialization.Serializers;
  * size is a message too large.
  */
 public final class Links {
-    /** Where parcels arrive on every node, below the root of system actors. */
-    private static final String GATE = "replicas";
-    /** Named in {@code reference.conf}, too, with its echo: remoting gives them a stream of their own. */
-    static final String LARGE_GATE = "replicas-large";
+    /** Behind so much a {@link Receipt} is asked for: the next probe may be minutes away on a lane that is narrow. */
+    private static final int RECEIPT_BYTES = 64 << 10;
 
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
     private final Serialization serialization;
     private final ConcurrentMap<String, Link> byAddress = new ConcurrentHashMap<>();
-    private final Delays delays = new Delays();
+    private final Probes probes;
 
     private Links(ActorSystem<?> system) {
         this.system = system;
         this.resolver = ActorRefResolver.get(system);
         this.serialization = SerializationExtension.get(Adapter.toClassic(system));
+        this.probes = Probes.start(system);
     }
 
     /** Opens this node's gate: what comes for the node itself is handed to {@code inbound}, one at a time or two. */
     public static Links open(ActorSystem<?> system, Consumer<ClusterMessage> inbound) {
-        Vitals vitals = Vitals.of(system);
-        Links links = new Links(system);
-        Map<String, ActorRef<ActorIdentity>> echoes = new HashMap<>();
-        for (String gate : List.of(GATE, LARGE_GATE)) {
-            vitals.start(Gate.create(inbound), gate);
-            echoes.put(gate, vitals.start(links.echo(gate), gate + "-echo"));
+        for (String gate : List.of(Lane.GATE, Lane.LARGE_GATE)) {
+            Vitals.of(system).start(Gate.create(inbound), gate);
         }
-        vitals.repeat(() -> links.probe(echoes), "probes", Delays.PROBE_EVERY, system.executionContext());
-        return links;
-    }
-
-    /**
-     * Probes are questions that any actor answers. They also keep the lane of large messages alive, which may be idle for hours: once it
-     * was forgotten on the way, replicas would not be copied until TCP gives up, while heartbeats say that all is well.
-     */
-    private void probe(Map<String, ActorRef<ActorIdentity>> echoes) {
-        Cluster cluster = Cluster.get(system);
-        Map<Delays.Lane, ActorRef<ActorIdentity>> lanes = new HashMap<>();
-        for (Member member : cluster.state().getMembers()) {
-            if (!member.address().equals(cluster.selfMember().address())) {
-                echoes.forEach((gate, echo) ->
-                        lanes.put(new Delays.Lane(member.address().toString(), gate), echo));
-            }
-        }
-        long nowMs = NodeClock.awakeMs();
-        delays.probing(lanes.keySet(), nowMs);
-        lanes.forEach((lane, echo) -> Adapter.toClassic(resolver.resolveActorRef(lane.path()))
-                .tell(new Identify(nowMs), Adapter.toClassic(echo)));
-    }
-
-    private Behavior<ActorIdentity> echo(String gate) {
-        return Behaviors.receiveMessage(answer -> {
-            answer.getActorRef()
-                    .map(there -> new Delays.Lane(there.path().address().toString(), gate))
-                    .ifPresent(lane -> delays.answered(lane, (Long) answer.correlationId()));
-            return Behaviors.same();
-        });
+        return new Links(system);
     }
 
     /** How far behind the link to a member is. */
     public Delay delay(NodeId to) {
-        long nowMs = NodeClock.awakeMs();
-        return new Delay(
-                delays.ms(new Delays.Lane(to.address(), GATE), nowMs),
-                delays.ms(new Delays.Lane(to.address(), LARGE_GATE), nowMs));
+        return probes.delay(to.address());
     }
 
     /** Sends a message to a node. */
@@ -120,15 +74,36 @@ public final class Links {
 
     private Link link(String address) {
         return byAddress.computeIfAbsent(
-                address, node -> new Link(gate(node, GATE), gate(node, LARGE_GATE), system.executionContext()));
+                address,
+                node -> new Link(
+                        new Outbound(Lane.ordinary(node)), new Outbound(Lane.large(node)), system.executionContext()));
     }
 
-    /**
-     * Resolved for each parcel, which is a look into a cache. A reference that is kept holds on to remoting's association with the node,
-     * also when that was removed an hour after the node left: nothing would reach the next node at that address.
-     */
-    private Consumer<Parcel> gate(String address, String name) {
-        String path = new Delays.Lane(address, name).path();
-        return parcel -> resolver.resolveActorRef(path).tell(parcel);
+    /** Puts parcels on a lane, one at a time. */
+    private final class Outbound implements Consumer<Parcel> {
+        private final Lane lane;
+        /**
+         * Resolved for each parcel, which is a look into a cache. A reference that is kept holds on to remoting's association with the
+         * node, also when that was removed an hour after the node left: nothing would reach the next node at that address.
+         */
+        private final String path;
+
+        private int unaskedBytes;
+
+        Outbound(Lane lane) {
+            this.lane = lane;
+            this.path = lane.path();
+        }
+
+        @Override
+        public void accept(Parcel parcel) {
+            unaskedBytes += parcel.bytes().length;
+            if (unaskedBytes < RECEIPT_BYTES) {
+                resolver.resolveActorRef(path).tell(parcel);
+            } else {
+                unaskedBytes = 0;
+                probes.ask(lane, parcel);
+            }
+        }
     }
 }
