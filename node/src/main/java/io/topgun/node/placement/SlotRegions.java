@@ -43,7 +43,7 @@ final class SlotRegions {
             var entity = Entity.of(key, slot -> replica.apply(Slot.of(slot.getEntityId())))
                     .withMessageExtractor(new SlotExtractor())
                     .withAllocationStrategy(
-                            new OrphanedMoves(system, key.name(), allocation.apply(stripes.stripe(number))))
+                            new StuckMoves(system, key.name(), allocation.apply(stripes.stripe(number))))
                     .withStopMessage(new PartitionReplica.Stop())
                     .withSettings(settings);
             regions.add(Adapter.toClassic(ClusterSharding.get(system).init(entity)));

@@ -1,6 +1,7 @@
 package io.topgun.node.placement;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.typesafe.config.ConfigFactory;
 import io.topgun.node.partition.PartitionReplica;
@@ -31,10 +32,10 @@ import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
 /** A real coordinator takes a slot from a region that does not answer, as that of a node which was killed a moment ago. */
-class OrphanedMovesTest {
+class StuckMovesTest {
     private static final Slot SLOT = new Slot(0, 0);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final String COORDINATOR = OrphanedMoves.coordinator("stripe-0");
+    private static final String COORDINATOR = StuckMoves.coordinator("stripe-0");
 
     @AutoClose("shutdownTestKit")
     private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("""
@@ -46,7 +47,12 @@ class OrphanedMovesTest {
             """));
 
     private final Set<Class<?>> heard = ConcurrentHashMap.newKeySet();
-    private final ActorRef silent = Adapter.toClassic(kit.spawn(Behaviors.receiveMessage(message -> {
+    private volatile boolean isAnswering;
+    private final ActorRef silent = Adapter.toClassic(kit.spawn(Behaviors.receive((context, message) -> {
+        if (isAnswering && message instanceof ShardCoordinator$Internal$BeginHandOff begin) {
+            var classic = Adapter.toClassic(context);
+            classic.sender().tell(new ShardCoordinator$Internal$BeginHandOffAck(begin.shard()), classic.self());
+        }
         heard.add(message.getClass());
         return Behaviors.same();
     })));
@@ -100,6 +106,18 @@ class OrphanedMovesTest {
         await().atMost(PATIENCE).until(() -> placements.get() == 2);
         regions.start(SLOT);
         replica.expectMessage(PATIENCE, new PartitionReplica.Start());
+    }
+
+    @Test
+    void shouldGoOnWhenTheFirstWordOfTheMoveWasLost() {
+        isAnswering = true;
+        await().atMost(PATIENCE).until(() -> heard.contains(ShardCoordinator$Internal$HandOff.class));
+    }
+
+    @Test
+    void shouldHandNothingOffWhileARegionHasNotAnswered() {
+        await().atMost(PATIENCE).until(() -> roundsOnItsWay.get() >= 20);
+        assertFalse(heard.contains(ShardCoordinator$Internal$HandOff.class));
     }
 
     @Test
