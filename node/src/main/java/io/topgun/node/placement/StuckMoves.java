@@ -3,11 +3,15 @@ package io.topgun.node.placement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$ShardStarted;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$ShardStopped;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import org.apache.pekko.pattern.Patterns;
@@ -18,9 +22,8 @@ import scala.concurrent.Future;
  * A strategy that decides as another one does, and helps moves on for which the {@code RebalanceWorker} of Pekko 1.7 would wait all of
  * {@code handoff-timeout}. Until then their slots can have no other home, and a node that leaves is not rid of them.
  *
- * <p>Where a region ends before all have acknowledged that one of its shards is to move, it is asked to hand that off all the same: the
- * workers are told what it would have answered. And the regions are asked for that acknowledgement once only, so that a connection which
- * breaks may take all moves with it: they are asked again.
+ * <p>A worker tells all regions that a slot is to move, and then its owner to hand it off. It says each once only, though a connection
+ * may lose that or the answer, and it waits for an owner that has ended in between. So its steps are taken once more here.
  */
 final class StuckMoves extends AbstractShardAllocationStrategy {
     /** Of {@code rebalance-interval}. */
@@ -29,13 +32,16 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
     private final AbstractShardAllocationStrategy strategy;
-    /** Children of the coordinator, which runs on this node if it asks this strategy. Each heeds the name of its own shard only. */
+    /** It runs on this node if it asks this strategy. */
+    private final ActorSelection coordinator;
+    /** Its children. Each heeds the name of its own shard only. */
     private final ActorSelection workers;
 
-    private final Map<String, Integer> roundsMoving = new HashMap<>();
+    private final Map<String, Move> moves = new HashMap<>();
 
     StuckMoves(ActorSystem<?> system, String entityType, AbstractShardAllocationStrategy strategy) {
         this.strategy = strategy;
+        this.coordinator = system.classicSystem().actorSelection(coordinator(entityType));
         this.workers = system.classicSystem().actorSelection(coordinator(entityType) + "/*");
     }
 
@@ -44,28 +50,66 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
     }
 
     @Override
-    public Future<ActorRef> allocateShard(
-            ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
-        return strategy.allocateShard(requester, shardId, current);
+    public Future<ActorRef> allocateShard(ActorRef requester, String id, Map<ActorRef, IndexedSeq<String>> current) {
+        moves.remove(id); // its next one may begin before the next round
+        return strategy.allocateShard(requester, id, current);
     }
 
     @Override
     public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
-        roundsMoving.keySet().retainAll(inProgress);
-        for (String slot : inProgress) {
-            if (current.values().stream().noneMatch(slots -> slots.contains(slot))) {
-                workers.tell(new ShardCoordinator$Internal$ShardStopped(slot), ActorRef.noSender());
-            }
-            if (roundsMoving.merge(slot, 1, Integer::sum) % ASK_EVERY_ROUNDS == 0) {
-                current.keySet().forEach(region -> askAgain(region, slot));
-            }
-        }
+        moves.keySet().retainAll(inProgress);
+        inProgress.forEach(slot -> moves.computeIfAbsent(slot, Move::new).round(current));
         return strategy.rebalance(current, inProgress);
     }
 
-    /** A region only forgets where the slot is. This is the coordinator's turn, so it is told the next home behind that. */
-    private void askAgain(ActorRef region, String slot) {
-        Patterns.ask(region, new ShardCoordinator$Internal$BeginHandOff(slot), ANSWER_TIMEOUT)
-                .thenAccept(acknowledgement -> workers.tell(acknowledgement, region));
+    /**
+     * What could end a move is said in the coordinator's turn, never when an answer comes: so it is in front of the slot's next home, and
+     * is not taken for a step of its next move.
+     */
+    private final class Move {
+        private final String slot;
+        private final Set<ActorRef> acknowledged = ConcurrentHashMap.newKeySet();
+        private volatile boolean hasStopped;
+        private int rounds;
+
+        Move(String slot) {
+            this.slot = slot;
+            // Where that was lost, the owner would be told again to host the slot, and take it for its own behind the
+            // move.
+            coordinator.tell(new ShardCoordinator$Internal$ShardStarted(slot), ActorRef.noSender());
+        }
+
+        void round(Map<ActorRef, IndexedSeq<String>> current) {
+            Optional<ActorRef> owner = current.entrySet().stream()
+                    .filter(region -> region.getValue().contains(slot))
+                    .map(Map.Entry::getKey)
+                    .findAny();
+            if (owner.isEmpty() || hasStopped) {
+                workers.tell(new ShardCoordinator$Internal$ShardStopped(slot), ActorRef.noSender());
+            }
+            rounds++;
+            if (rounds % ASK_EVERY_ROUNDS == 0) {
+                current.keySet().stream()
+                        .filter(region -> !acknowledged.contains(region))
+                        .forEach(this::beginHandOff);
+            } else if (rounds % ASK_EVERY_ROUNDS == 1 && acknowledged.containsAll(current.keySet())) {
+                owner.ifPresent(this::handOff);
+            }
+        }
+
+        /** A region only forgets where the slot is. */
+        private void beginHandOff(ActorRef region) {
+            Patterns.ask(region, new ShardCoordinator$Internal$BeginHandOff(slot), ANSWER_TIMEOUT)
+                    .thenAccept(acknowledgement -> {
+                        workers.tell(acknowledgement, region);
+                        acknowledged.add(region);
+                    });
+        }
+
+        /** An owner that is at it already does not answer, and one that is done does at once. */
+        private void handOff(ActorRef owner) {
+            Patterns.ask(owner, new ShardCoordinator$Internal$HandOff(slot), ANSWER_TIMEOUT)
+                    .thenRun(() -> hasStopped = true);
+        }
     }
 }

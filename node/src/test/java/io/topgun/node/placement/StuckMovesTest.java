@@ -20,8 +20,10 @@ import org.apache.pekko.cluster.sharding.ShardCoordinator;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOffAck;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HostShard;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$Register;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$RegisterAck;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$ShardStopped;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.dispatch.Futures;
@@ -43,15 +45,19 @@ class StuckMovesTest {
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
             pekko.cluster.jmx.enabled = off
             pekko.cluster.sharding { rebalance-interval = 50ms, retry-interval = 100ms, handoff-timeout = 1h }
+            pekko.cluster.sharding.shard-start-timeout = 500ms
             pekko.coordinated-shutdown.run-by-actor-system-terminate = off
             """));
 
     private final Set<Class<?>> heard = ConcurrentHashMap.newKeySet();
     private volatile boolean isAnswering;
+    private volatile boolean hasHandedOff;
     private final ActorRef silent = Adapter.toClassic(kit.spawn(Behaviors.receive((context, message) -> {
+        var classic = Adapter.toClassic(context);
         if (isAnswering && message instanceof ShardCoordinator$Internal$BeginHandOff begin) {
-            var classic = Adapter.toClassic(context);
             classic.sender().tell(new ShardCoordinator$Internal$BeginHandOffAck(begin.shard()), classic.self());
+        } else if (hasHandedOff && message instanceof ShardCoordinator$Internal$HandOff done) {
+            classic.sender().tell(new ShardCoordinator$Internal$ShardStopped(done.shard()), classic.self());
         }
         heard.add(message.getClass());
         return Behaviors.same();
@@ -100,6 +106,16 @@ class StuckMovesTest {
         kit.system().classicSystem().actorSelection(path).tell(message, silent);
     }
 
+    private void awaitHandOff() {
+        isAnswering = true;
+        await().atMost(PATIENCE).until(() -> heard.contains(ShardCoordinator$Internal$HandOff.class));
+    }
+
+    private void awaitRounds(int count) {
+        roundsOnItsWay.set(0);
+        await().atMost(PATIENCE).until(() -> roundsOnItsWay.get() >= count);
+    }
+
     @Test
     void shouldGiveASlotAnotherHomeWhenItsNodeIsLostAsItBeginsToMove() {
         silent.tell(PoisonPill.getInstance(), ActorRef.noSender());
@@ -110,21 +126,36 @@ class StuckMovesTest {
 
     @Test
     void shouldGoOnWhenTheFirstWordOfTheMoveWasLost() {
+        hasHandedOff = true;
         isAnswering = true;
-        await().atMost(PATIENCE).until(() -> heard.contains(ShardCoordinator$Internal$HandOff.class));
+        await().atMost(PATIENCE).until(() -> placements.get() == 2);
+    }
+
+    @Test
+    void shouldGoOnWhenTheLastWordOfTheMoveWasLost() {
+        awaitHandOff();
+        hasHandedOff = true;
+        await().atMost(PATIENCE).until(() -> placements.get() == 2);
     }
 
     @Test
     void shouldHandNothingOffWhileARegionHasNotAnswered() {
-        await().atMost(PATIENCE).until(() -> roundsOnItsWay.get() >= 20);
+        hasHandedOff = true;
+        awaitRounds(20);
         assertFalse(heard.contains(ShardCoordinator$Internal$HandOff.class));
     }
 
     @Test
+    void shouldNotTellARegionToHostWhatItIsToHandOff() {
+        awaitRounds(20);
+        heard.clear();
+        awaitRounds(20);
+        assertFalse(heard.contains(ShardCoordinator$Internal$HostShard.class));
+    }
+
+    @Test
     void shouldGoOnWaitingWhenItsNodeIsOnlySlowToHandItOff() {
-        say(COORDINATOR + "/*", new ShardCoordinator$Internal$BeginHandOffAck(SLOT.id()));
-        await().atMost(PATIENCE).until(() -> heard.contains(ShardCoordinator$Internal$HandOff.class));
-        roundsOnItsWay.set(0);
-        await().atMost(PATIENCE).until(() -> roundsOnItsWay.get() >= 10);
+        awaitHandOff();
+        awaitRounds(20);
     }
 }
