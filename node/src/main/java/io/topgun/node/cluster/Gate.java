@@ -1,9 +1,12 @@
 package io.topgun.node.cluster;
 
+import io.topgun.node.clock.NodeClock;
 import io.topgun.protocol.CborReader;
 import java.io.ByteArrayOutputStream;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
@@ -22,11 +25,15 @@ import scala.util.Try;
 final class Gate extends AbstractBehavior<Parcel> {
     /** Messages that wait for their next part; the oldest is given up, as its node is gone. */
     private static final int PARTIAL_MAX = 32;
+    /** Receipts wait with the heartbeats, where a queue that is full ends in a quarantine. */
+    private static final long RECEIPT_EVERY_MS = Delays.PROBE_EVERY.toMillis() / 2;
 
     private final Consumer<ClusterMessage> inbound;
     private final ActorRefResolver resolver;
     private final Serialization serialization;
     private final Map<Long, Partial> partials = new LinkedHashMap<>();
+    private final Set<ActorPath> receipted = new HashSet<>();
+    private long receiptedSinceMs;
 
     /** The parts of a message that have come. */
     private static final class Partial {
@@ -70,10 +77,19 @@ final class Gate extends AbstractBehavior<Parcel> {
     private void giveReceipt() {
         var classic = Adapter.toClassic(getContext());
         ActorPath sender = classic.sender().path();
-        if (sender.address().hasGlobalScope()) {
+        if (sender.address().hasGlobalScope() && isReceiptDue(sender)) {
             classic.actorSelection(sender)
                     .tell(new Receipt(getContext().getSystem().address().toString()), ActorRef.noSender());
         }
+    }
+
+    private boolean isReceiptDue(ActorPath sender) {
+        long nowMs = NodeClock.awakeMs();
+        if (receipted.isEmpty() || nowMs - receiptedSinceMs >= RECEIPT_EVERY_MS) {
+            receipted.clear();
+            receiptedSinceMs = nowMs;
+        }
+        return receipted.add(sender);
     }
 
     private void onPart(Parcel part) {

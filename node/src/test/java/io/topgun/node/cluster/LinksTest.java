@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -89,6 +90,16 @@ class LinksTest {
         } else {
             inbound.add(message);
         }
+    }
+
+    private <T> ActorRef<T> asker(Queue<T> answers) {
+        return here.systemActorOf(
+                Behaviors.receiveMessage(answer -> {
+                    answers.add(answer);
+                    return Behaviors.same();
+                }),
+                "asker",
+                Props.empty());
     }
 
     private NodeId other() {
@@ -191,16 +202,29 @@ class LinksTest {
     }
 
     @Test
+    void shouldGiveOneReceiptForManyParcelsAndAnotherLater() {
+        Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
+        var asker = Adapter.toClassic(asker(receipts));
+        var gate = Adapter.toClassic(ActorRefResolver.get(here)
+                .resolveActorRef(Lane.ordinary(other().address()).path()));
+        Runnable ask = () -> gate.tell(new Parcel(0, 0, true, letter(new Note(1, ""))), asker);
+        for (int i = 0; i < 100; i++) {
+            ask.run();
+        }
+        await().atMost(PATIENCE).until(() -> inbound.size() == 100);
+        await().atMost(PATIENCE).until(() -> !receipts.isEmpty());
+        int atFirst = receipts.size();
+        await().atMost(PATIENCE).until(() -> {
+            ask.run();
+            return receipts.size() > atFirst;
+        });
+        assertTrue(receipts.size() < 50, receipts.size() + " receipts");
+    }
+
+    @Test
     void shouldBringAnAnswerToTheActorThatAsked() {
         Queue<Note> answers = new ConcurrentLinkedQueue<>();
-        ActorRef<Note> asker = here.systemActorOf(
-                Behaviors.receiveMessage(note -> {
-                    answers.add(note);
-                    return Behaviors.same();
-                }),
-                "asker",
-                Props.empty());
-        links.send(other(), new Question(7, asker));
+        links.send(other(), new Question(7, asker(answers)));
         await().atMost(PATIENCE).until(() -> !answers.isEmpty());
         assertEquals(List.of(new Note(7, "answer")), List.copyOf(answers));
     }
