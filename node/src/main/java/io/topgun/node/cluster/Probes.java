@@ -37,7 +37,7 @@ final class Probes {
     private final Connections connections;
     private final Delays delays = new Delays();
     private final Map<Lane, Stall> stalls = new ConcurrentHashMap<>();
-    /** For how many rounds nothing has answered at the address of a member that is gone. */
+    /** For how many rounds nothing has answered at the address of a member that went silent and is gone. */
     private final Map<String, Integer> goneRounds = new ConcurrentHashMap<>();
 
     private final ActorRef echo;
@@ -92,9 +92,9 @@ final class Probes {
         Set<NodeId> before = members;
         members = others(state.getMembers());
         before.stream().filter(node -> !members.contains(node)).forEach(this::onGone);
-        reconnectToSuccessors();
-        Set<Lane> lanes = lanes(members);
         long nowMs = NodeClock.awakeMs();
+        reconnectToSuccessors(nowMs);
+        Set<Lane> lanes = lanes(members);
         delays.probing(lanes, nowMs);
         lanes(others(state.getUnreachable())).forEach(this::endStall);
         for (Lane lane : lanes) {
@@ -117,18 +117,28 @@ final class Probes {
 
     private void onGone(NodeId member) {
         Lane.both(member.address()).forEach(stalls::remove);
-        goneRounds.put(member.address(), 0);
+        if (delay(member.address()).ordinaryMs() >= Delays.PROBE_EVERY.toMillis()) { // else it has closed all
+            goneRounds.put(member.address(), 0);
+        }
     }
 
     /**
      * Remoting ends its connections to a node that was given up, but not if the next run has greeted by then. Where that is on another
      * machine, and the first has closed nothing, it is answered into the void and cannot join.
      */
-    private void reconnectToSuccessors() {
+    private void reconnectToSuccessors(long nowMs) {
         goneRounds.replaceAll((address, rounds) -> rounds + 1);
         for (String address : Set.copyOf(goneRounds.keySet())) {
-            if (goneRounds.remove(address, Stall.ROUNDS_MAX) && connections.isInTouch(address)) {
+            boolean isOverdue = goneRounds.remove(address, Stall.ROUNDS_MAX);
+            if (!connections.isInTouch(address)) {
+                continue;
+            }
+            if (isOverdue) {
+                LOG.info(
+                        "A new node at {} has greeted, and does not answer: connecting anew", NodeId.hostPort(address));
                 connections.abortAll(address);
+            } else {
+                ask(Lane.ordinary(address), new Identify(nowMs));
             }
         }
     }

@@ -137,4 +137,24 @@ class DeadConnectionsTest {
             first.reach(next);
         }
     }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepTheConnectionsToANextRunThatAnswersAndIsNoMemberYet() {
+        second.close();
+        await().atMost(PATIENCE).until(() -> first.links.delay(second.id()).ms() > 0);
+        first.cluster.down(second.system.address());
+        await().atMost(PATIENCE).until(() -> first.cluster.state().members().size() == 1);
+        try (Member next = new Member(2, toSecond)) {
+            next.reach(first);
+            first.reach(next);
+            int before = toSecond.opened(ORDINARY);
+            await().atMost(PATIENCE)
+                    .during(Delays.PROBE_EVERY.multipliedBy(Stall.ROUNDS_MAX + 2))
+                    .until(() -> {
+                        first.links.send(next.id(), new Note(1, "would open another"));
+                        return toSecond.opened(ORDINARY) == before;
+                    });
+        }
+    }
 }
