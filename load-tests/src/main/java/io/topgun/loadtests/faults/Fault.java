@@ -116,9 +116,9 @@ public enum Fault {
         return this == KILL_LEADER || this == POWER_CUT;
     }
 
-    /** Whether a node comes back that finds the others as they were: if it ends then, it has been a cluster of its own. */
+    /** Whether heartbeats pass, or a node comes back that finds the others as they were: if that ends, it has been a cluster of its own. */
     boolean mayEndNone() {
-        return this == WIPE || this == POWER_CUT;
+        return this == WIPE || this == POWER_CUT || this == BLACK_HOLE;
     }
 
     /** Whether one node dies, once or twice, which the clients of the others are hardly to notice. */

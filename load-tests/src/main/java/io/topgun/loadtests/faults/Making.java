@@ -24,6 +24,9 @@ final class Making {
     private static final int LOST_PERCENT = 30;
     private static final int RESET_PERCENT = 1;
     private static final int IMPAIRED_MS = 30_000;
+    /** A node waits longer on a lane that it has given up a short time ago. */
+    private static final int BLACK_HOLE_HOLDS_MAX = 3;
+
     private static final int NARROW_KILOBYTES = 30;
     private static final Duration STARVED = Duration.ofMillis(480);
     private static final int FED_MS = 20;
@@ -183,10 +186,7 @@ final class Making {
                 hold(IMPAIRED_MS);
                 network.heal();
             }
-            case BLACK_HOLE -> {
-                network.blackHole(node, grid.others(node).getFirst()); // nobody heals that
-                hold(IMPAIRED_MS);
-            }
+            case BLACK_HOLE -> blackHole(node, grid.others(node).getFirst());
             case NARROW -> {
                 network.narrow(node, grid.others(node), NARROW_KILOBYTES);
                 hold(IMPAIRED_MS);
@@ -222,6 +222,15 @@ final class Making {
         clients.open(grid.addresses());
         clients.awaitAcknowledgements(node.sync(), ALONE_ACKNOWLEDGEMENTS);
         network.heal();
+    }
+
+    /** Nobody heals that. */
+    private void blackHole(Victim from, Victim to) throws IOException, InterruptedException {
+        String port = network.blackHole(from, to);
+        for (int holds = 0; Network.isConnected(from, port, to); holds++) {
+            clients.require(holds < BLACK_HOLE_HOLDS_MAX, "A connection that carries nothing is kept");
+            hold(IMPAIRED_MS);
+        }
     }
 
     /** A minute: TCP tries again 51 and 102 s after a packet was lost, and the node is to be back between the two. */

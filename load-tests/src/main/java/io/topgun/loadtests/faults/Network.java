@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +23,8 @@ final class Network {
 
     private static final String COUNTS = "topgun_counts";
     private static final Pattern BYTES = Pattern.compile("bytes (\\d+)");
-    /** The own port of a connection, and on the next line how many segments it has sent. */
-    private static final Pattern SENT = Pattern.compile("ESTAB.*?:(\\d+) .*\\n.*data_segs_out:(\\d+)");
+    /** The own port of a connection, and on the next line how many bytes it has sent. */
+    private static final Pattern SENT = Pattern.compile("ESTAB.*?:(\\d+) .*\\n.*bytes_sent:(\\d+)");
 
     private boolean isCut;
 
@@ -56,14 +57,24 @@ final class Network {
         filterSome(node, others, percent, "reject with tcp reset");
     }
 
-    /** From now on the connection loses all packets on which one node has sent most to the other. */
-    void blackHole(Victim from, Victim to) throws IOException, InterruptedException {
-        String port = SENT.matcher(Tool.output("ss", "-Htni", "src", from.host(), "dst", to.seed()))
-                .results()
+    /** From now on the connection loses all packets on which one node has sent most to the other; gives its own port. */
+    String blackHole(Victim from, Victim to) throws IOException, InterruptedException {
+        String port = connections(from, to)
                 .max(Comparator.comparingLong(connection -> Long.parseLong(connection.group(2))))
                 .orElseThrow(() -> new IOException(from + " has no connection to " + to))
                 .group(1);
         filter(from, to, "tcp sport " + port + " drop");
+        return port;
+    }
+
+    /** Whether a node still has its connection from that port to the other. */
+    static boolean isConnected(Victim from, String port, Victim to) throws IOException, InterruptedException {
+        return connections(from, to).anyMatch(connection -> connection.group(1).equals(port));
+    }
+
+    private static Stream<MatchResult> connections(Victim from, Victim to) throws IOException, InterruptedException {
+        return SENT.matcher(Tool.output("ss", "-Htni", "src", from.host(), "dst", to.seed()))
+                .results();
     }
 
     /**
