@@ -118,9 +118,11 @@ final class LockTable {
         }
     }
 
+    /** Never for less than was promised: a request for a shorter lease may be an earlier one that comes late, or again. */
     private LockAnswer hold(Lock lock, String owner, long itsFence, long leaseMs) {
-        lock.holder.clear();
-        lock.holder.add(new Claim(owner, itsFence, nowMs + leaseMs));
+        long promisedMs =
+                lock.holder.isEmpty() ? nowMs : lock.holder.removeFirst().untilMs();
+        lock.holder.add(new Claim(owner, itsFence, Math.max(promisedMs, nowMs + leaseMs)));
         return new LockAnswer.Held(itsFence);
     }
 

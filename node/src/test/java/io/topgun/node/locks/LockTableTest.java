@@ -58,6 +58,15 @@ class LockTableTest {
     }
 
     @Test
+    void shouldNotShortenALeaseForARequestThatComesLate() {
+        long fence = fence(acquire("ada", START_MS));
+
+        assertEquals(fence, fence(apply(new LockRequest.Acquire("a", "ada", 1_000, false), START_MS)));
+        assertEquals(fence, fence(apply(new LockRequest.Renew("a", "ada", 1_000, fence), START_MS)));
+        assertEquals(new LockAnswer.Taken(1), acquire("bob", START_MS + LEASE_MS - 1));
+    }
+
+    @Test
     void shouldNotRenewWhatIsOver() {
         long fence = fence(acquire("ada", START_MS));
         LockRequest renew = new LockRequest.Renew("a", "ada", LEASE_MS, fence);
