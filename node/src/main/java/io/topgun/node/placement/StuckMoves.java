@@ -16,6 +16,7 @@ import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$ShardStopped;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import org.apache.pekko.pattern.Patterns;
 import scala.collection.immutable.IndexedSeq;
+import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 
 /**
@@ -59,7 +60,13 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
     public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
         moves.keySet().retainAll(inProgress);
         inProgress.forEach(slot -> moves.computeIfAbsent(slot, Move::new).round(current));
-        return strategy.rebalance(current, inProgress);
+        return strategy.rebalance(current, inProgress).map(this::tellStarted, ExecutionContext.parasitic$.MODULE$);
+    }
+
+    /** Where that was lost, the owner would be told again to host the slot, and take it for its own behind the move. */
+    private Set<String> tellStarted(Set<String> slots) {
+        slots.forEach(slot -> coordinator.tell(new ShardCoordinator$Internal$ShardStarted(slot), ActorRef.noSender()));
+        return slots;
     }
 
     /**
@@ -74,9 +81,6 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
 
         Move(String slot) {
             this.slot = slot;
-            // Where that was lost, the owner would be told again to host the slot, and take it for its own behind the
-            // move.
-            coordinator.tell(new ShardCoordinator$Internal$ShardStarted(slot), ActorRef.noSender());
         }
 
         void round(Map<ActorRef, IndexedSeq<String>> current) {
