@@ -186,7 +186,7 @@ final class Node {
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());
         HttpRoutes.Ports ports = new HttpRoutes.Ports(
                 this::whyNotReady,
-                () -> new ClusterStatus(directory.view(), settings.cluster().replicas(), vacancies.awaited()),
+                () -> status(settings.cluster().replicas()),
                 () -> CompletableFuture.supplyAsync(backups::make, blocking()),
                 locks,
                 new EntryReads(
@@ -206,6 +206,10 @@ final class Node {
                 .thenCompose(http -> found.thenComposeAsync(stored -> whenFound(settings), blocking())
                         .thenAcceptAsync(known -> begin(settings, http, found.join(), peers, hub), blocking())
                         .thenCompose(begun -> whenServing(http)));
+    }
+
+    private ClusterStatus status(int wanted) {
+        return new ClusterStatus(directory.view(), wanted, vacancies.awaited(), directory.failingLinks());
     }
 
     private Draining draining() {

@@ -4,12 +4,15 @@ import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.DistributedDirectory;
 import io.topgun.node.cluster.Membership;
+import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.partition.Peers;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.persistence.rocksdb.StoreHealth;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +42,7 @@ final class Troubles {
     private volatile boolean takesWrites = true;
     private volatile Optional<String> whyWithoutClients = Optional.empty();
     private Kind told = Kind.NONE;
+    private Set<NodeId> failingLinks = Set.of();
 
     Troubles(RocksPersistence store, NodeClock clock, Membership membership, DistributedDirectory directory) {
         this.store = store;
@@ -82,6 +86,7 @@ final class Troubles {
         takesWrites = health.failure().isEmpty() && wrongClock.isEmpty() && whyWithoutClients.isEmpty();
         if (!membership.isEnding()) {
             tell(worst(health.failure(), hangs, wrongClock, links));
+            tellFailingLinks(view, peers);
         }
     }
 
@@ -108,6 +113,15 @@ final class Troubles {
         whyWithoutClients = Optional.of(why);
         if (isNews) {
             sendAway.accept(why);
+        }
+    }
+
+    private void tellFailingLinks(ClusterView view, Peers peers) {
+        Set<NodeId> now =
+                view.nodes().stream().map(NodeInfo::id).filter(peers::isFailing).collect(Collectors.toSet());
+        if (!now.equals(failingLinks)) {
+            failingLinks = now;
+            directory.failingLinks(now);
         }
     }
 

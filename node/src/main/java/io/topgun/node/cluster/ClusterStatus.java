@@ -9,6 +9,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -17,13 +19,22 @@ import java.util.stream.IntStream;
  *
  * @param replicas that each partition shall have, where there are as many nodes
  * @param awaited for whom partitions wait that are live nowhere
+ * @param failingLinks for a node, those to which its link {@linkplain Links#isFailing is failing}
  */
-public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
+public record ClusterStatus(ClusterView view, int replicas, Awaited awaited, Map<NodeId, Set<NodeId>> failingLinks) {
     private static final JsonFactory JSON = new JsonFactory();
 
     /** Partitions with fewer live replicas than there can be, on nodes that stay and keep up: who stops the next one counts on these. */
     List<Integer> underReplicated() {
-        return partitions(node -> node.keepsUp() && !node.isLeaving(), wanted());
+        return partitions(
+                node -> node.keepsUp()
+                        && !node.isLeaving()
+                        && failingLinks(node).isEmpty(),
+                wanted());
+    }
+
+    private List<NodeId> failingLinks(NodeInfo from) {
+        return failingLinks.getOrDefault(from.id(), Set.of()).stream().sorted().toList();
     }
 
     private List<Integer> withoutReplica() {
@@ -64,6 +75,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
                     .append(replicasInWords(node))
                     .append(room.capacity(node) < Partitions.COUNT ? ", memory for " + room.capacity(node) : "")
                     .append(node.fault().isEmpty() ? "" : "; " + node.trouble())
+                    .append(failingLinksInWords(node))
                     .append('\n');
         }
         if (!view.isComplete()) {
@@ -105,6 +117,11 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
     public static String withoutRoom(int partitions) {
         return "There is no memory for all replicas of " + partitions + " of " + Partitions.COUNT
                 + " partitions: add nodes, or give them a greater heap";
+    }
+
+    private String failingLinksInWords(NodeInfo from) {
+        List<String> to = failingLinks(from).stream().map(NodeId::hostPort).toList();
+        return to.isEmpty() ? "" : "; its connections to " + String.join(", ", to) + " die again and again";
     }
 
     private static String replicasInWords(NodeInfo node) {
@@ -189,6 +206,9 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited) {
         json.writeBooleanField("full", node.isFull());
         json.writeNumberField("capacity", capacity);
         json.writeStringField("fault", node.fault());
+        String[] failing = failingLinks(node).stream().map(NodeId::address).toArray(String[]::new);
+        json.writeFieldName("failingLinks");
+        json.writeArray(failing, 0, failing.length);
         for (ReplicaState state : ReplicaState.values()) {
             json.writeNumberField(name(state), count(node, state));
         }

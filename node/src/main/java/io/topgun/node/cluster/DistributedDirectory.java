@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -122,6 +123,17 @@ public final class DistributedDirectory implements Directory {
     /** Tells the cluster its {@link NodeInfo#fault}. */
     public void fault(String why) {
         change(self -> self.fault(why));
+    }
+
+    /** Tells the cluster to which nodes this one's links are failing. */
+    public void failingLinks(Set<NodeId> to) {
+        keeper.tell(new DirectoryKeeper.Tell(self -> self.failingLinks(to)));
+    }
+
+    /** What each node has told of that. */
+    public Map<NodeId, Set<NodeId>> failingLinks() {
+        return known.told().values().stream()
+                .collect(Collectors.toMap(told -> told.info().id(), Told::failingLinks));
     }
 
     /** Tells the cluster that this node is about to leave. */

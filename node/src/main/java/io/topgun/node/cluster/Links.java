@@ -49,6 +49,11 @@ public final class Links {
         return probes.delay(to.address());
     }
 
+    /** Whether the link to a member has had to connect anew again and again in the last minutes, though heartbeats pass. */
+    public boolean isFailing(NodeId to) {
+        return probes.isFailing(to.address());
+    }
+
     /** Sends a message to a node. */
     public void send(NodeId to, ClusterMessage message) {
         link(to.address()).send(() -> letter("", message), message instanceof ClusterMessage.InTurn);

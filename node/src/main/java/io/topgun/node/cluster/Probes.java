@@ -82,6 +82,10 @@ final class Probes {
         return new Delay(delays.ms(Lane.ordinary(address), nowMs), delays.ms(Lane.large(address), nowMs));
     }
 
+    boolean isFailing(String address) {
+        return Lane.both(address).map(stalls::get).anyMatch(stall -> stall != null && stall.isRecurring());
+    }
+
     /** Sends something that is answered here: a parcel by a {@link Receipt}. */
     void ask(Lane lane, Object message) {
         Adapter.toClassic(resolver.resolveActorRef(lane.path())).tell(message, lane.isLarge() ? largeEcho : echo);
@@ -128,19 +132,20 @@ final class Probes {
      */
     private void reconnectToSuccessors(long nowMs) {
         goneRounds.replaceAll((address, rounds) -> rounds + 1);
-        for (String address : Set.copyOf(goneRounds.keySet())) {
-            boolean isOverdue = goneRounds.remove(address, Stall.ROUNDS_MAX);
+        Map.copyOf(goneRounds).forEach((address, rounds) -> {
             if (!connections.isInTouch(address)) {
-                continue;
-            }
-            if (isOverdue) {
+                if (rounds > 1) { // longer than stop-quarantined-after-idle
+                    goneRounds.remove(address);
+                }
+            } else if (rounds < Stall.ROUNDS_MAX) {
+                ask(Lane.ordinary(address), new Identify(nowMs));
+            } else {
+                goneRounds.remove(address);
                 LOG.info(
                         "A new node at {} has greeted, and does not answer: connecting anew", NodeId.hostPort(address));
                 connections.abortAll(address);
-            } else {
-                ask(Lane.ordinary(address), new Identify(nowMs));
             }
-        }
+        });
     }
 
     private Set<NodeId> others(Iterable<Member> all) {

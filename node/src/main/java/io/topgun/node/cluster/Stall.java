@@ -34,6 +34,11 @@ final class Stall {
         rounds = 0;
     }
 
+    /** Whether a new connection has not helped, and the lane has not been sound for long since. */
+    synchronized boolean isRecurring() {
+        return doublings > 1;
+    }
+
     synchronized Finding round() {
         rounds++;
         soundRounds = rounds < ROUNDS_MAX ? soundRounds + 1 : 0;

@@ -14,13 +14,15 @@ import java.util.Set;
  * @param moving see {@link ClusterView#moving}; none but of the node that coordinates the slots
  * @param leavers the nodes of which it knows that they leave; every move that it began before it knew is in {@code moving}, or over
  * @param roster see {@link Roster#toTell}
+ * @param failingLinks the nodes to which its link {@linkplain Links#isFailing is failing}
  */
 record Told(
         NodeInfo info,
         String slots,
         Set<Integer> moving,
         @JsonSetter(nulls = Nulls.AS_EMPTY) Set<NodeId> leavers,
-        Roster roster)
+        Roster roster,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) Set<NodeId> failingLinks)
         implements ClusterMessage {
     /** Of a partition of which no slot runs. */
     static final int NO_SLOT = -1;
@@ -33,11 +35,12 @@ record Told(
         }
         moving = Set.copyOf(moving);
         leavers = Set.copyOf(leavers);
+        failingLinks = Set.copyOf(failingLinks);
         roster = Objects.requireNonNullElse(roster, Roster.NONE); // as an earlier version tells it
     }
 
     static Told of(NodeInfo info) {
-        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of(), Set.of(), Roster.NONE);
+        return new Told(info, String.valueOf(NONE).repeat(Partitions.COUNT), Set.of(), Set.of(), Roster.NONE, Set.of());
     }
 
     Told with(int partition, ReplicaState state) {
@@ -47,23 +50,27 @@ record Told(
     Told with(int partition, int slot) {
         StringBuilder changed = new StringBuilder(slots);
         changed.setCharAt(partition, slot == NO_SLOT ? NONE : Character.forDigit(slot, Character.MAX_RADIX));
-        return new Told(info, changed.toString(), moving, leavers, roster);
+        return new Told(info, changed.toString(), moving, leavers, roster, failingLinks);
     }
 
     Told with(NodeInfo changed) {
-        return new Told(changed, slots, moving, leavers, roster);
+        return new Told(changed, slots, moving, leavers, roster, failingLinks);
     }
 
     Told with(Roster changed) {
-        return new Told(info, slots, moving, leavers, changed);
+        return new Told(info, slots, moving, leavers, changed, failingLinks);
     }
 
     Told moving(Set<Integer> partitions) {
-        return new Told(info, slots, partitions, leavers, roster);
+        return new Told(info, slots, partitions, leavers, roster, failingLinks);
     }
 
     Told knowsLeavers(Set<NodeId> nodes) {
-        return new Told(info, slots, moving, nodes, roster);
+        return new Told(info, slots, moving, nodes, roster, failingLinks);
+    }
+
+    Told failingLinks(Set<NodeId> nodes) {
+        return new Told(info, slots, moving, leavers, roster, nodes);
     }
 
     /** The slot of the partition that it runs, -1 if it runs none. */

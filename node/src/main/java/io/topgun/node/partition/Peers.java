@@ -19,6 +19,11 @@ public interface Peers {
         return Delay.NONE;
     }
 
+    /** Whether the link to a node loses what is sent again and again, though that answers heartbeats. */
+    default boolean isFailing(NodeId to) {
+        return false;
+    }
+
     /** Answers who asked, on this node or another, with a message of any size; it does not block. */
     default <M extends ClusterMessage> void reply(ActorRef<M> to, M message) {
         to.tell(message);

@@ -41,6 +41,11 @@ public final class RemotePeers implements Peers {
     }
 
     @Override
+    public boolean isFailing(NodeId to) {
+        return links.isFailing(to);
+    }
+
+    @Override
     public <M extends ClusterMessage> void reply(ActorRef<M> to, M message) {
         links.send(to, message);
     }

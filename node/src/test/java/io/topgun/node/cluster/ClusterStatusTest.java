@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ClusterStatusTest {
@@ -21,7 +23,7 @@ class ClusterStatusTest {
     }
 
     private static ClusterStatus status(int replicas, NodeInfo... nodes) {
-        return new ClusterStatus(new ClusterView(nodes[0].id(), List.of(nodes)), replicas, Awaited.NOBODY);
+        return new ClusterStatus(new ClusterView(nodes[0].id(), List.of(nodes)), replicas, Awaited.NOBODY, Map.of());
     }
 
     @Test
@@ -50,6 +52,21 @@ class ClusterStatusTest {
     }
 
     @Test
+    void shouldNotSaySoWhileALinkIsFailing() throws IOException {
+        NodeInfo first = node(1, true, ALL_LIVE);
+        NodeInfo second = node(2, true, ALL_LIVE);
+        ClusterView view = new ClusterView(first.id(), List.of(first, second));
+        ClusterStatus status = new ClusterStatus(view, 2, Awaited.NOBODY, Map.of(second.id(), Set.of(first.id())));
+        assertEquals("""
+                http://127.0.0.1:8080 (asked): 271 live
+                http://127.0.0.2:8080: 271 live; its connections to 127.0.0.1:7270 die again and again
+                271 of 271 partitions have fewer than 2 live replicas: 0-270
+                """, status.inWords());
+        JsonNode json = new ObjectMapper().readTree(status.inJson());
+        assertEquals(first.id().address(), json.at("/nodes/1/failingLinks/0").textValue());
+    }
+
+    @Test
     void shouldTellProgramsTooWhenNodesAreGone() throws IOException {
         JsonNode json =
                 new ObjectMapper().readTree(status(3, node(1, true, ALL_LIVE)).inJson());
@@ -60,7 +77,8 @@ class ClusterStatusTest {
     @Test
     void shouldSayThatItDoesNotKnowAllWhenItHasNotJoined() throws IOException {
         NodeInfo own = node(1, true, Replicas.NONE);
-        ClusterStatus status = new ClusterStatus(new ClusterView(own.id(), List.of(own), false), 3, Awaited.NOBODY);
+        ClusterStatus status =
+                new ClusterStatus(new ClusterView(own.id(), List.of(own), false), 3, Awaited.NOBODY, Map.of());
         assertTrue(status.inWords().contains("no member yet"));
         assertFalse(new ObjectMapper().readTree(status.inJson()).get("complete").booleanValue());
     }
@@ -85,7 +103,7 @@ class ClusterStatusTest {
                 .fault("no space")
                 .leaving();
         Awaited awaited = new Awaited(List.of("127.0.0.2:7270"), 1, OptionalLong.of(600_000));
-        ClusterStatus status = new ClusterStatus(new ClusterView(full.id(), List.of(full)), 2, awaited);
+        ClusterStatus status = new ClusterStatus(new ClusterView(full.id(), List.of(full)), 2, awaited, Map.of());
         assertEquals("""
                 http://127.0.0.1:8080 (asked): leaving, 270 live, 1 on disk only; takes no writes: no space
                 No live replica: 9; 1 wait up to 10 min for 127.0.0.2:7270

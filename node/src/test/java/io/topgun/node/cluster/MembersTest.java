@@ -120,6 +120,7 @@ class MembersTest {
                 Set.of(true),
                 Set.of(running.with(running.info().leaving()).info().isLeaving()));
         assertThrows(
-                IllegalArgumentException.class, () -> new Told(running.info(), "--", Set.of(), Set.of(), Roster.NONE));
+                IllegalArgumentException.class,
+                () -> new Told(running.info(), "--", Set.of(), Set.of(), Roster.NONE, Set.of()));
     }
 }

@@ -1,6 +1,8 @@
 package io.topgun.node.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,10 +39,14 @@ class StallTest {
     @Test
     void shouldForgetThatOnceTheLaneHasBeenSoundForLong() {
         roundsUntilDead();
+        assertFalse(stall.isRecurring());
+        roundsUntilDead();
+        assertTrue(stall.isRecurring());
         for (int round = 0; round < Stall.SOUND_ROUNDS; round++) {
             stall.end();
             assertEquals(Stall.Finding.CARRIES, stall.round());
         }
+        assertFalse(stall.isRecurring());
         assertEquals(5, roundsBehindAnAnswer());
     }
 }

@@ -140,8 +140,10 @@ class ClusterMessagesTest {
     void shouldReadWhatANodeOfAnEarlierVersionTellsOfItself() throws Exception {
         Object back = ofEarlierVersion(
                 "io.topgun.node.cluster.Told",
-                fields -> List.of("leavers", "roster").forEach(name -> assertNotNull(fields.remove(name))));
-        assertTrue(back.toString().endsWith("leavers=[], roster=" + Roster.NONE + "]"), back::toString);
+                fields -> List.of("leavers", "roster", "failingLinks")
+                        .forEach(name -> assertNotNull(fields.remove(name))));
+        assertTrue(
+                back.toString().endsWith("leavers=[], roster=" + Roster.NONE + ", failingLinks=[]]"), back::toString);
     }
 
     @Test
