@@ -15,13 +15,15 @@ import java.util.random.RandomGenerator;
 /** The command {@code import}: exit code 0 if every row is in the map, 1 if not, 2 if misused. */
 public final class ImportCommand {
     private static final int WRITER_LENGTH = 16;
+    /** Far more than nodes die in one import. Behind a balancer that ends connections it would never get to its end. */
+    private static final int SETBACKS_MAX = 10;
 
     private final Map<String, String> environment;
     private final Path home;
     private final PrintStream out;
     private final PrintStream err;
 
-    private ImportCommand(Map<String, String> environment, Path home, PrintStream out, PrintStream err) {
+    ImportCommand(Map<String, String> environment, Path home, PrintStream out, PrintStream err) {
         this.environment = environment;
         this.home = home;
         this.out = out;
@@ -34,7 +36,7 @@ public final class ImportCommand {
         return new ImportCommand(System.getenv(), home, System.out, System.err).run(List.of(args));
     }
 
-    private int run(List<String> args) {
+    int run(List<String> args) {
         if (args.contains("--help")) {
             out.print(ImportOptions.USAGE);
             return 0;
@@ -70,6 +72,7 @@ public final class ImportCommand {
         ResumeState.load(stateFile).ifPresent(earlier -> out.println(goingOn(earlier, stateFile)));
         try (Uplink uplink = new Uplink(options.url(), options.token(), newWriter())) {
             Message.Welcome welcome = uplink.greet();
+            int setbacks = 0;
             while (true) {
                 String node = welcome.nodeId();
                 if (ResumeState.load(stateFile)
@@ -84,11 +87,22 @@ public final class ImportCommand {
                         case Importer.Outcome outcome -> {
                             return new Ended(outcome, progress.seconds());
                         }
-                        case Importer.Again again -> welcome = again.welcome();
+                        case Importer.Again again -> {
+                            if (again.rowsDone() > 0 && ++setbacks == SETBACKS_MAX) {
+                                throw new IOException(setBack(again.rowsDone(), uplink.why()));
+                            }
+                            welcome = again.welcome();
+                        }
                     }
                 }
             }
         }
+    }
+
+    private static String setBack(long rowsDone, String why) {
+        return ("It had to begin anew %d times, last behind %d rows (%s). If a proxy ends connections, or limits their messages,"
+                        + " give --url the address of one node.")
+                .formatted(SETBACKS_MAX, rowsDone, why.strip());
     }
 
     private static String goingOn(ResumeState earlier, Path stateFile) {

@@ -87,8 +87,10 @@ final class Importer {
 
     /**
      * A new run is to send all rows: with later stamps, or with the same to another node, as nothing tells that it is of the same cluster, or under other limits.
+     *
+     * @param rowsDone how far this one had come
      */
-    record Again(Message.Welcome welcome) implements End {}
+    record Again(Message.Welcome welcome, long rowsDone) implements End {}
 
     /** A run at the node that has greeted last. */
     Importer(ImportOptions options, RowFile file, Uplink uplink, Progress progress, Start start) throws IOException {
@@ -137,7 +139,7 @@ final class Importer {
             if (again.isPresent()) {
                 welcome = again.get();
                 if (!state.at(welcome.nodeId(), welcome.limits()).equals(state)) {
-                    return new Again(welcome);
+                    return new Again(welcome, nextRow - window.size());
                 }
                 level = welcome.highestLevel();
                 window.unsendAll();
@@ -147,7 +149,7 @@ final class Importer {
             receive();
             if (stamps == Stamps.REPLACED) {
                 uplink.lose("beginning anew"); // what is still to be answered has the same ids
-                return new Again(welcome);
+                return new Again(welcome, nextRow - window.size());
             }
             saveNowAndThen();
             if (overload.hasLasted(patience)) {

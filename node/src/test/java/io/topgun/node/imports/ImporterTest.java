@@ -1,5 +1,6 @@
 package io.topgun.node.imports;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +10,10 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Rejection;
+import io.topgun.protocol.Run;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +57,21 @@ class ImporterTest {
                 long tookMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
                 assertTrue(tookMs >= BACKOFF_MS_MIN, "back after " + tookMs + " ms");
             }
+        }
+    }
+
+    @Test
+    @Timeout(20)
+    void shouldGiveUpWhenItHasToBeginAnewAgainAndAgain(@TempDir Path dir) throws Exception {
+        Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"},{\"id\":\"l\"}]");
+        try (SendingOnNode balancer = new SendingOnNode("a", "b")) {
+            balancer.tell(new Message.Ack(Level.REPLICATED, List.of(new Run(0, 1)), List.of(), 0));
+            ByteArrayOutputStream said = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(said, true, UTF_8);
+            List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", balancer.url());
+
+            assertEquals(1, new ImportCommand(Map.of(), dir, out, out).run(args));
+            assertTrue(said.toString(UTF_8).contains("anew 10 times, last behind 1 rows"), said.toString(UTF_8));
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** Stands for a node that greets each client, tells it one thing and sends it away; a WebSocket by hand. */
+/** Stands for a node that greets each client, tells it something and sends it away; a WebSocket by hand. */
 final class SendingOnNode implements AutoCloseable {
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     /** The head of a binary frame whose length follows in two bytes. */
@@ -31,11 +31,12 @@ final class SendingOnNode implements AutoCloseable {
     private static final int GOING_AWAY = 0x880203e9;
 
     private final ServerSocket server;
-    private final String id;
+    private final List<String> ids;
 
-    SendingOnNode(String id) throws IOException {
+    /** Of several, as behind a balancer, each connection has the next. */
+    SendingOnNode(String... ids) throws IOException {
         this.server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        this.id = id;
+        this.ids = List.of(ids);
     }
 
     String url() {
@@ -47,22 +48,26 @@ final class SendingOnNode implements AutoCloseable {
     }
 
     /** Serves from now on, one client at a time. */
-    void tell(Message message) {
-        long nowMs = System.currentTimeMillis();
-        Level level = Level.REPLICATED;
-        Message welcome = new Message.Welcome(3, nowMs, id, Partitions.COUNT, level, level, Limits.defaults());
-        CborWriter greeting = new CborWriter();
-        MessageCodec.encode(welcome, greeting);
-        MessageCodec.encode(message, greeting);
+    void tell(Message... messages) {
         Thread.ofPlatform().daemon().start(() -> {
-            while (!server.isClosed()) {
+            for (int turn = 0; !server.isClosed(); turn++) {
                 try (Socket socket = server.accept()) {
-                    serve(socket, greeting.toByteArray());
+                    serve(socket, greeting(ids.get(turn % ids.size()), messages));
                 } catch (IOException e) {
                     // The client has gone, or the test is over.
                 }
             }
         });
+    }
+
+    private static byte[] greeting(String id, Message... messages) {
+        long nowMs = System.currentTimeMillis();
+        Level level = Level.REPLICATED;
+        Message welcome = new Message.Welcome(3, nowMs, id, Partitions.COUNT, level, level, Limits.defaults());
+        CborWriter greeting = new CborWriter();
+        MessageCodec.encode(welcome, greeting);
+        List.of(messages).forEach(message -> MessageCodec.encode(message, greeting));
+        return greeting.toByteArray();
     }
 
     private static void serve(Socket socket, byte[] greeting) throws IOException {
