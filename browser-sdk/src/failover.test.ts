@@ -259,6 +259,7 @@ describe('a client on a slow downlink', () => {
     const numbers = connect().getMap<number>('numbers');
     await numbers.synced;
     here.script = (message) => (message.type === 'OPS' || message.type === 'PING' ? [] : null);
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     numbers.set('a', 1);
     const hellosAfter = async (seconds: number): Promise<number> => {
       for (let i = 0; i < seconds; i++) await pass(1_000);
@@ -267,6 +268,8 @@ describe('a client on a slow downlink', () => {
     expect([await hellosAfter(16), await hellosAfter(25), await hellosAfter(15)]).toEqual([
       2, 2, 3,
     ]);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching('greeted twice, then no answer')]]);
+    warn.mockRestore();
     vi.useRealTimers();
   });
 

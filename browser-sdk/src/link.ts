@@ -329,8 +329,11 @@ export class Link {
         return;
       }
       // The answer may be behind a large message on a slow downlink, and would be next time.
-      if (this.#state === 'live')
+      if (this.#state === 'live') {
+        if (this.#patienceMs === 2 * ANSWER_WITHIN_MS)
+          warn('greeted twice, then no answer: do large messages get through?');
         this.#patienceMs = Math.min(2 * this.#patienceMs, PATIENCE_MS_MAX);
+      }
       this.dispatch('lost');
     }, stepMs);
   }
