@@ -9,13 +9,13 @@ public sealed interface LockRequest extends ClusterMessage {
     String owner();
 
     /**
-     * To have it for a time; for who has it, for that time from now.
+     * To have it for a time; for who has it, for that time from now at least.
      *
      * @param isPatient whether it waits in the queue if another has it
      */
     record Acquire(String lock, String owner, long leaseMs, boolean isPatient) implements LockRequest {}
 
-    /** To go on having it for a time from now, not to have it again. */
+    /** To go on having it for a time from now at least, not to have it again. */
     record Renew(String lock, String owner, long leaseMs, long fence) implements LockRequest {}
 
     /** Not to have it, nor to wait for it. */

@@ -161,8 +161,11 @@ class LockTableTest {
                     }
                 }
                 default -> {
-                    LockAnswer answer =
-                            apply(new LockRequest.Acquire(lock, owner, LEASE_MS, random.nextBoolean()), nowMs);
+                    long leaseMs = random.nextLong(1_000, LEASE_MS);
+                    LockRequest request = random.nextInt(4) == 0
+                            ? new LockRequest.Renew(lock, owner, leaseMs, fence - random.nextInt(3))
+                            : new LockRequest.Acquire(lock, owner, leaseMs, random.nextBoolean());
+                    LockAnswer answer = apply(request, nowMs);
                     if (answer instanceof LockAnswer.Held held) {
                         boolean isSame = isHeld && owner.equals(holders.get(lock));
                         assertTrue(!isHeld || isSame, "two holders of " + lock);
@@ -170,7 +173,7 @@ class LockTableTest {
                         fence = Math.max(fence, held.fence());
                         holds.put(lock, held);
                         holders.put(lock, owner);
-                        ends.put(lock, nowMs + LEASE_MS);
+                        ends.merge(lock, nowMs + leaseMs, Math::max);
                     }
                 }
             }
