@@ -121,7 +121,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited, Map
 
     private String failingLinksInWords(NodeInfo from) {
         List<String> to = failingLinks(from).stream().map(NodeId::hostPort).toList();
-        return to.isEmpty() ? "" : "; its connections to " + String.join(", ", to) + " die again and again";
+        return to.isEmpty() ? "" : "; its connections to " + String.join(", ", to) + " have died repeatedly";
     }
 
     private static String replicasInWords(NodeInfo node) {
