@@ -1,6 +1,5 @@
 package io.topgun.node.imports;
 
-import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -71,10 +70,10 @@ public final class ImportCommand {
         Path stateFile = ResumeFiles.of(environment, home).of(options);
         ResumeState.load(stateFile).ifPresent(earlier -> out.println(goingOn(earlier, stateFile)));
         try (Uplink uplink = new Uplink(options.url(), options.token(), newWriter())) {
-            Message.Welcome welcome = uplink.greet();
+            Importer.Start start = new Importer.Start(stateFile, uplink.greet(), Uplink.ANSWER);
             int setbacks = 0;
             while (true) {
-                String node = welcome.nodeId();
+                String node = start.welcome().nodeId();
                 if (ResumeState.load(stateFile)
                         .filter(state -> !state.nodeId().equals(node))
                         .isPresent()) {
@@ -82,16 +81,15 @@ public final class ImportCommand {
                 }
                 try (RowFile file = new RowFile(options.file());
                         Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size())) {
-                    Importer.Start start = new Importer.Start(stateFile, welcome, Uplink.ANSWER);
                     switch (new Importer(options, file, uplink, progress, start).run()) {
                         case Importer.Outcome outcome -> {
                             return new Ended(outcome, progress.seconds());
                         }
                         case Importer.Again again -> {
-                            if (again.rowsDone() > 0 && ++setbacks == SETBACKS_MAX) {
-                                throw new IOException(setBack(again.rowsDone(), uplink.why()));
+                            if (again.rowsTaken() > 0 && ++setbacks == SETBACKS_MAX) {
+                                throw new IOException(setBack(again.rowsTaken(), uplink.why()));
                             }
-                            welcome = again.welcome();
+                            start = start.after(again);
                         }
                     }
                 }
@@ -99,10 +97,9 @@ public final class ImportCommand {
         }
     }
 
-    private static String setBack(long rowsDone, String why) {
-        return ("It had to begin anew %d times, last behind %d rows (%s). If a proxy ends connections, or limits their messages,"
-                        + " give --url the address of one node.")
-                .formatted(SETBACKS_MAX, rowsDone, why.strip());
+    private static String setBack(long rowsTaken, String why) {
+        return "It had to begin anew %d times, last behind %d rows (%s). Does a proxy end connections, or limit their messages?"
+                .formatted(SETBACKS_MAX, rowsTaken, why.strip());
     }
 
     private static String goingOn(ResumeState earlier, Path stateFile) {

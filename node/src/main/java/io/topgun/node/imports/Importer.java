@@ -51,11 +51,12 @@ final class Importer {
     private final Window window = new Window(WINDOW_OPS, WINDOW_BYTES);
     private final SeenKeys seen = new SeenKeys(SEEN_KEYS_MAX);
     private final Rejected rejected = new Rejected();
-    private final Backoff overload = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private final Backoff overload;
     private Message.Welcome welcome;
     private ResumeState state;
     private Stamps stamps;
     private long nextRow;
+    private long rowsTaken;
     private long savedNanos;
     /** The first row that the node refused: a later run begins with it, to tell of it again. */
     private long refusedRow = Long.MAX_VALUE;
@@ -88,9 +89,9 @@ final class Importer {
     /**
      * A new run is to send all rows: with later stamps, or with the same to another node, as nothing tells that it is of the same cluster, or under other limits.
      *
-     * @param rowsDone how far this one had come
+     * @param rowsTaken that nodes have acknowledged in this one
      */
-    record Again(Message.Welcome welcome, long rowsDone) implements End {}
+    record Again(Message.Welcome welcome, long rowsTaken) implements End {}
 
     /** A run at the node that has greeted last. */
     Importer(ImportOptions options, RowFile file, Uplink uplink, Progress progress, Start start) throws IOException {
@@ -101,6 +102,7 @@ final class Importer {
         this.uplink = uplink;
         this.progress = progress;
         this.patience = start.patience();
+        this.overload = start.overload();
         this.level = welcome.highestLevel();
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
@@ -122,9 +124,18 @@ final class Importer {
     /**
      * What a run begins with: the file of its {@link ResumeState}, which need not exist, and the greeting.
      *
-     * @param patience for a node that puts all rows off
+     * @param patience for nodes that put all rows off
+     * @param overload of all runs, as each node may do that for a while
      */
-    record Start(Path stateFile, Message.Welcome welcome, Duration patience) {}
+    record Start(Path stateFile, Message.Welcome welcome, Duration patience, Backoff overload) {
+        Start(Path stateFile, Message.Welcome welcome, Duration patience) {
+            this(stateFile, welcome, patience, new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5)));
+        }
+
+        Start after(Again again) {
+            return new Start(stateFile, again.welcome(), patience, overload);
+        }
+    }
 
     /**
      * Imports everything.
@@ -139,7 +150,7 @@ final class Importer {
             if (again.isPresent()) {
                 welcome = again.get();
                 if (!state.at(welcome.nodeId(), welcome.limits()).equals(state)) {
-                    return new Again(welcome, nextRow - window.size());
+                    return new Again(welcome, rowsTaken);
                 }
                 level = welcome.highestLevel();
                 window.unsendAll();
@@ -149,7 +160,7 @@ final class Importer {
             receive();
             if (stamps == Stamps.REPLACED) {
                 uplink.lose("beginning anew"); // what is still to be answered has the same ids
-                return new Again(welcome, nextRow - window.size());
+                return new Again(welcome, rowsTaken);
             }
             saveNowAndThen();
             if (overload.hasLasted(patience)) {
@@ -248,7 +259,7 @@ final class Importer {
         boolean isDone = ack.level().compareTo(level) >= 0;
         for (Run run : ack.runs()) {
             if (isDone) {
-                window.settle(run);
+                rowsTaken += window.settle(run);
                 overload.reset();
             } else {
                 window.unsend(run);

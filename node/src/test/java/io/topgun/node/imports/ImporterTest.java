@@ -27,21 +27,23 @@ class ImporterTest {
     private static final long BACKOFF_MS_MIN = 125;
     private static final Duration PATIENCE = Duration.ofMillis(300);
 
+    private static Importer.Start start(ImportOptions options, Uplink uplink) throws IOException, InterruptedException {
+        return new Importer.Start(options.file().resolveSibling("state"), uplink.greet(), PATIENCE);
+    }
+
     /** One run, from the greeting of a node to that of another. */
-    private static Message.Welcome run(ImportOptions options, Uplink uplink, Message.Welcome welcome)
+    private static Importer.Again run(ImportOptions options, Uplink uplink, Importer.Start start)
             throws IOException, InterruptedException {
-        Importer.Start start = new Importer.Start(options.file().resolveSibling("state"), welcome, PATIENCE);
         try (RowFile file = new RowFile(options.file());
                 Progress progress = new Progress(System.out, false, () -> 0, file.size())) {
-            Importer.End end = new Importer(options, file, uplink, progress, start).run();
-            return assertInstanceOf(Importer.Again.class, end).welcome();
+            return assertInstanceOf(Importer.Again.class, new Importer(options, file, uplink, progress, start).run());
         }
     }
 
     @Test
     @Timeout(20)
     void shouldGoToTheOtherNodeAndPauseBeforeItComesBackWhenEachSendsItOn(@TempDir Path dir) throws Exception {
-        Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"}]");
+        Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"},{\"id\":\"k\"}]");
         try (SendingOnNode a = new SendingOnNode("a");
                 SendingOnNode b = new SendingOnNode("b")) {
             a.sendOnTo(b);
@@ -49,11 +51,14 @@ class ImporterTest {
             List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", a.url());
             ImportOptions options = ImportOptions.parse(args, Map.of());
             try (Uplink uplink = new Uplink(options.url(), options.token(), "import")) {
-                Message.Welcome other = run(options, uplink, uplink.greet());
-                assertEquals("b", other.nodeId());
+                Importer.Start start = start(options, uplink);
+                Importer.Again other = run(options, uplink, start);
+                assertEquals("b", other.welcome().nodeId());
+                assertEquals(0, other.rowsTaken(), "nor the one that it has rejected itself");
 
                 long startNanos = System.nanoTime();
-                assertEquals("a", run(options, uplink, other).nodeId());
+                assertEquals(
+                        "a", run(options, uplink, start.after(other)).welcome().nodeId());
                 long tookMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
                 assertTrue(tookMs >= BACKOFF_MS_MIN, "back after " + tookMs + " ms");
             }
@@ -77,16 +82,20 @@ class ImporterTest {
 
     @Test
     @Timeout(20)
-    void shouldGiveUpANodeThatTakesNoRowAndSayWhy(@TempDir Path dir) throws Exception {
+    void shouldGiveUpNodesThatTakeNoRowAndSayWhy(@TempDir Path dir) throws Exception {
         Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"}]");
-        try (SendingOnNode full = new SendingOnNode("a")) {
+        try (SendingOnNode full = new SendingOnNode("a", "b")) {
             Rejection putOff = new Rejection(0, ErrorCode.NOT_PERSISTED, "the disk is full");
             full.tell(new Message.Ack(Level.REPLICATED, List.of(), List.of(putOff), 0));
             List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", full.url());
             ImportOptions options = ImportOptions.parse(args, Map.of());
             try (Uplink uplink = new Uplink(options.url(), options.token(), "import")) {
-                Message.Welcome welcome = uplink.greet();
-                IOException end = assertThrows(IOException.class, () -> run(options, uplink, welcome));
+                IOException end = assertThrows(IOException.class, () -> {
+                    Importer.Start start = start(options, uplink);
+                    while (true) {
+                        start = start.after(run(options, uplink, start));
+                    }
+                });
                 assertTrue(String.valueOf(end.getMessage()).endsWith("the disk is full"), end::toString);
             }
         }
