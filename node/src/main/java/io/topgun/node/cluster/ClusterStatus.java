@@ -121,7 +121,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited, Map
 
     private String failingLinksInWords(NodeInfo from) {
         List<String> to = failingLinks(from).stream().map(NodeId::hostPort).toList();
-        return to.isEmpty() ? "" : "; its connections to " + String.join(", ", to) + " have died repeatedly";
+        return to.isEmpty() ? "" : "; messages do not get to or from " + String.join(", ", to);
     }
 
     private static String replicasInWords(NodeInfo node) {

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 final class Probes {
     private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
     private static final Parcel EMPTY = new Parcel(0, 0, true, new byte[0]);
+    /** Where it is the way back that is dead, the other node cannot tell anybody. */
+    private static final long FAILING_MS = 30_000;
 
     private final Cluster cluster;
     private final ActorRefResolver resolver;
@@ -83,7 +85,8 @@ final class Probes {
     }
 
     boolean isFailing(String address) {
-        return Lane.both(address).map(stalls::get).anyMatch(stall -> stall != null && stall.isRecurring());
+        return delay(address).ordinaryMs() >= FAILING_MS
+                || Lane.both(address).map(stalls::get).anyMatch(stall -> stall != null && stall.isRecurring());
     }
 
     /** Sends something that is answered here: a parcel by a {@link Receipt}. */
@@ -134,7 +137,7 @@ final class Probes {
         goneRounds.replaceAll((address, rounds) -> rounds + 1);
         Map.copyOf(goneRounds).forEach((address, rounds) -> {
             if (!connections.isInTouch(address)) {
-                if (rounds > 1) { // longer than stop-quarantined-after-idle
+                if (rounds > 2) { // stop-quarantined-after-idle, which a call may begin once more
                     goneRounds.remove(address);
                 }
             } else if (rounds < Stall.ROUNDS_MAX) {

@@ -59,7 +59,7 @@ class ClusterStatusTest {
         ClusterStatus status = new ClusterStatus(view, 2, Awaited.NOBODY, Map.of(second.id(), Set.of(first.id())));
         assertEquals("""
                 http://127.0.0.1:8080 (asked): 271 live
-                http://127.0.0.2:8080: 271 live; its connections to 127.0.0.1:7270 have died repeatedly
+                http://127.0.0.2:8080: 271 live; messages do not get to or from 127.0.0.1:7270
                 271 of 271 partitions have fewer than 2 live replicas: 0-270
                 """, status.inWords());
         JsonNode json = new ObjectMapper().readTree(status.inJson());

@@ -5,6 +5,8 @@ import static io.topgun.node.cluster.Middlebox.Stream.LARGE;
 import static io.topgun.node.cluster.Middlebox.Stream.ORDINARY;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.LinksTest.Note;
 import java.io.IOException;
@@ -124,6 +126,18 @@ class DeadConnectionsTest {
         await().atMost(PATIENCE).until(() -> second.arrived.contains(count));
         assertEquals(List.of(1, 1, 1), opened(toSecond));
         assertEquals(List.of(1, 1, 1), opened(toFirst));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKnowAtBothEndsWhenNoConnectionHelps() {
+        assertFalse(first.links.isFailing(second.id()));
+        toSecond.forgetFromNowOn(ORDINARY);
+        await().atMost(PATIENCE).until(() -> toSecond.opened(ORDINARY) > 2 && second.links.isFailing(first.id()));
+        toSecond.heal();
+        await().atMost(PATIENCE).until(() -> first.links.delay(second.id()).equals(Delay.NONE));
+        await().atMost(PATIENCE).until(() -> !second.links.isFailing(first.id()));
+        assertTrue(first.links.isFailing(second.id()), "for some minutes yet");
     }
 
     @Test

@@ -29,6 +29,7 @@ final class Middlebox implements AutoCloseable {
     private final InetAddress behind;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final Set<Connection> forgotten = ConcurrentHashMap.newKeySet();
+    private final Set<Stream> blocked = ConcurrentHashMap.newKeySet();
     private volatile long nanosPerByte;
 
     /** At a free port of one address; the node listens at the same port of another. */
@@ -45,6 +46,17 @@ final class Middlebox implements AutoCloseable {
     /** The connections that there are take nothing more, and their opener is not told. */
     void forget(Stream stream) {
         forgotten.addAll(of(stream));
+    }
+
+    /** Each new one, too. */
+    void forgetFromNowOn(Stream stream) {
+        blocked.add(stream);
+        forget(stream);
+    }
+
+    /** New connections carry again. */
+    void heal() {
+        blocked.clear();
     }
 
     /** For each connection. */
@@ -75,6 +87,9 @@ final class Middlebox implements AutoCloseable {
     }
 
     private void relay(Connection connection, byte[] header) throws IOException {
+        if (blocked.contains(connection.stream())) {
+            forgotten.add(connection);
+        }
         connections.add(connection);
         try (Socket to = new Socket(behind, port())) {
             to.getOutputStream().write(header);
