@@ -11,7 +11,8 @@ spec:
   # Nodes find each other before they are ready.
   publishNotReadyAddresses: true
   selector: { app: topgun }
-  ports: [{ name: cluster, port: 7270 }]
+  # Have Prometheus find the pods here: the other Service leaves out those that are in trouble.
+  ports: [{ name: cluster, port: 7270 }, { name: http, port: 8080 }]
 ---
 apiVersion: v1
 kind: Service
