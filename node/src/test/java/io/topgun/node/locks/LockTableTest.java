@@ -112,8 +112,8 @@ class LockTableTest {
         release("ada", START_MS + 2);
 
         assertEquals(new LockAnswer.Lost(), waitFor("bob", START_MS + 3));
-        assertEquals(new LockAnswer.Lost(), acquire("ada", START_MS + 25_000));
-        fence(acquire("eve", START_MS + 25_000));
+        assertEquals(new LockAnswer.Lost(), acquire("ada", START_MS + 30_001));
+        fence(acquire("eve", START_MS + 30_001));
     }
 
     @Test
