@@ -9,6 +9,7 @@ import java.util.Optional;
  * knows for how long it was away, and that no earlier note holds.
  */
 final class LiveNotes {
+    private final long retentionMs;
     private final long everyMs;
     private boolean isLive;
     /** Whether it has looked since it is live. */
@@ -22,7 +23,8 @@ final class LiveNotes {
 
     /** @param retention how long what was removed is remembered */
     LiveNotes(Duration retention) {
-        this.everyMs = Math.max(1, retention.toMillis() / 10);
+        this.retentionMs = retention.toMillis();
+        this.everyMs = Math.max(1, retentionMs / 10);
     }
 
     /** It has recovered at this time, which is its origin unless it is known to have been live. */
@@ -41,6 +43,16 @@ final class LiveNotes {
         }
         isLive = now;
         hasLooked &= now;
+    }
+
+    /**
+     * Whether a sibling with this frontier may have forgotten what was removed while the replica was away. Else nothing is dropped for it, as
+     * it may be one whose disk was lost. The own frontier tells since when that was only for want of a note: it stands still where nothing is
+     * forgotten, and the retention may have been raised since.
+     */
+    boolean isForgotten(long frontierMs, PartitionState state) {
+        long awaySinceMs = state.liveMs() > 0 ? state.liveMs() : state.frontierMs() + retentionMs;
+        return frontierMs > Math.max(state.frontierMs(), awaySinceMs);
     }
 
     /** What it notes at this time, by a clock that is trusted or not. */

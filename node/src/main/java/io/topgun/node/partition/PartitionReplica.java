@@ -237,7 +237,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
             return end(state);
         }
         long oldMs = settings.frontierMs(ports.clock().nowMs());
-        persisting = replicator.judge(presence.inbox().drain(settings.batchOpsMax()), oldMs);
+        persisting = replicator.judge(presence.inbox().drain(settings.batchOpsMax()), oldMs, state);
         // Trying would restart the replica, and those who only read would lose it too.
         (persisting.isEmpty() ? Optional.<String>empty() : ports.fault()).ifPresent(this::refuse);
         if (persisting.isEmpty() && !replicator.hasArrived()) {

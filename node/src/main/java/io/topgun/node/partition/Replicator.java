@@ -111,9 +111,9 @@ final class Replicator {
         return following.own() == ReplicaState.LIVE;
     }
 
-    /** The operations that can be judged here; those from before a time, which may be stale, only where nothing is missing. */
-    List<Apply> judge(List<Apply> batch, long oldMs) {
-        return isLive() ? batch : Apply.refuseOlder(batch, oldMs);
+    /** The operations that can be judged here; those from before a time or the frontier, which may be stale, only where nothing is missing. */
+    List<Apply> judge(List<Apply> batch, long oldMs, PartitionState state) {
+        return isLive() ? batch : Apply.refuseOlder(batch, Math.max(oldMs, state.frontierMs()));
     }
 
     Outcome on(Replication command, PartitionState state) {
@@ -252,7 +252,7 @@ final class Replicator {
         boolean isPassed =
                 !shipment.isGood() && following.isOfThisRun(shipment) && shipment.frontierMs() >= state.frontierMs();
         boolean mustCompare = following.isBehindFrontier()
-                || ((isPassed || isForgotten(shipment.frontierMs(), state))
+                || ((isPassed || notes.isForgotten(shipment.frontierMs(), state))
                         && following.mustCompareBehindFrontier(shipment.who()));
         if (mustCompare || !shipment.isGood()) {
             act(following.refused(shipment.who(), state, steadyMs.getAsLong()), state);
@@ -280,7 +280,7 @@ final class Replicator {
         Repair.Changes changes = take.apply(one);
         if (!one.hasHadAll(state, following.own())) {
             following.keepAll();
-        } else if (isForgotten(changes.frontierMs(), state)) {
+        } else if (notes.isForgotten(changes.frontierMs(), state)) {
             following.mustCompareBehindFrontier(one.with().id());
         }
         if (one.keep() != following.keep()) {
@@ -304,15 +304,6 @@ final class Replicator {
     /** Only who is not live, and so has perhaps been away, may bring what was removed and forgotten meanwhile. */
     private boolean isTrusted(ReplicaState sender) {
         return following.own() != ReplicaState.LIVE || sender == ReplicaState.LIVE;
-    }
-
-    /**
-     * Whether a replica with this frontier may have forgotten what was removed while the one with the state was away: only after a whole
-     * retention has it. Else nothing is dropped for it, as it may be one whose disk was lost. The own frontier does not tell for how long that
-     * was: it stands still where nothing is forgotten.
-     */
-    private boolean isForgotten(long frontierMs, PartitionState state) {
-        return frontierMs > Math.max(state.frontierMs() + settings.retention().toMillis(), state.liveMs());
     }
 
     private void begin(Sibling with, PartitionState state) {

@@ -13,6 +13,7 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Op;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,18 @@ final class Histories {
     /** Decides a frame of operations, none of which is from the future. */
     static Admission.Decision decide(PartitionState state, List<Op> ops) {
         return state.admission(Limits.defaults(), false).decide(List.of(frame(ops, Long.MAX_VALUE)));
+    }
+
+    static ReplicationSettings replication(Duration retention) {
+        return new ReplicationSettings(
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(8),
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(30),
+                64,
+                200,
+                retention,
+                Duration.ofMinutes(15));
     }
 
     static Apply frame(List<Op> ops, long stampMsMax) {

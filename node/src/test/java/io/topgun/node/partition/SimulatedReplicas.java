@@ -26,16 +26,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
 /** The replicas of one partition on some nodes, their disks, and the network between them, in steps that a test chooses. */
 final class SimulatedReplicas {
-    private static final ReplicationSettings SETTINGS = new ReplicationSettings(
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(8),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(30),
-            64,
-            200,
-            Duration.ofMillis(250),
-            Duration.ofMinutes(15));
-
     final List<Machine> machines = new ArrayList<>();
     final SimulatedNetwork network = new SimulatedNetwork();
     /** What was on disks that are lost. */
@@ -76,6 +66,8 @@ final class SimulatedReplicas {
                 new NodeClock(new ClockSettings(Duration.ofDays(999), Duration.ofDays(999)), () -> wallMs, () -> nowMs);
         /** Why its disk takes nothing. */
         Optional<String> fault = Optional.empty();
+        /** From its next start on. */
+        Duration retention = Duration.ofMillis(250);
 
         Machine(int index) {
             this.index = index;
@@ -124,7 +116,7 @@ final class SimulatedReplicas {
             info = info(ReplicaState.ABSENT);
             Replicator started = new Replicator(
                     0,
-                    SETTINGS,
+                    Histories.replication(retention),
                     ports(),
                     () -> nowMs,
                     new Repair.Asker(
@@ -294,6 +286,10 @@ final class SimulatedReplicas {
             persist(turn.events());
             turn.then().accept(state);
             return turn.events();
+        }
+
+        List<Apply> judge(Apply frame, long oldMs) {
+            return replicator.orElseThrow().judge(List.of(frame), oldMs, state);
         }
 
         boolean has(Entry entry) {
