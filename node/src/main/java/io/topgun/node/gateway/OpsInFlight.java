@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import io.topgun.crdt.Partitions;
+import io.topgun.node.partition.Allowed;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Submission;
 import io.topgun.protocol.ErrorCode;
@@ -9,7 +10,6 @@ import io.topgun.protocol.Message;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
-import io.topgun.protocol.Selection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -59,11 +59,11 @@ final class OpsInFlight {
 
     /**
      * Sends a frame's operations to their partitions, where what is new and stamped later than {@code stampMsMax} is refused, and what is
-     * outside of these selections in their maps.
+     * not allowed.
      *
      * @return the frame if all of it is refused here, as on a node that is overrun: its rejections are not to wait
      */
-    Optional<Frame> submit(Message.Ops frame, List<Selection> rows, long stampMsMax) {
+    Optional<Frame> submit(Message.Ops frame, Allowed allowed, long stampMsMax) {
         List<Rejection> refused = new ArrayList<>(frame.rejections());
         // Before any stamp is judged: by a wrong clock good ones would be from the future.
         Optional<String> fault = grid.fault();
@@ -84,7 +84,8 @@ final class OpsInFlight {
             refused.addAll(done.rejections());
             whenDone.accept(Frame.of(frame.ops(), size, refused, done.level()));
         });
-        byPartition.forEach((partition, some) -> grid.submit(partition, new Apply(some, stampMsMax, rows, submission)));
+        byPartition.forEach(
+                (partition, some) -> grid.submit(partition, new Apply(some, stampMsMax, allowed, submission)));
         return Optional.empty();
     }
 

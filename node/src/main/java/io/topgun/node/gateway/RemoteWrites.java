@@ -10,7 +10,6 @@ import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.Submit;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Rejection;
-import io.topgun.protocol.Selection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -195,18 +194,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
                 one.wasOnTrial = true;
                 trials.put(mark(node), new Trial(tag, one.sentMs + delayMs(one, node)));
             }
-            Apply apply = one.apply;
-            ports.peers()
-                    .tell(
-                            node,
-                            one.partition,
-                            new Submit(
-                                    tag << NODE_BITS | mark(node),
-                                    apply.ops(),
-                                    apply.stampMsMax(),
-                                    apply.rows().stream().map(Selection::name).toList(),
-                                    apply.submission().wanted(),
-                                    replyTo));
+            ports.peers().tell(node, one.partition, Submit.of(tag << NODE_BITS | mark(node), one.apply, replyTo));
         });
     }
 

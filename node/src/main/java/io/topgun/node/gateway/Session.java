@@ -8,6 +8,7 @@ import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.Source;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.hub.Subscriber;
+import io.topgun.node.partition.Allowed;
 import io.topgun.node.partition.Change;
 import io.topgun.node.partition.MapSet;
 import io.topgun.node.partition.ReadReply;
@@ -234,9 +235,9 @@ final class Session {
 
     private void onOps(Message.Ops ops) {
         metrics.received(ops.ops().size() + ops.rejections().size());
-        long stampMsMax = wallMs.getAsLong() + settings.limits().clockAheadMsMax();
-        inFlight.submit(granted.rights().judge(ops), granted.rights().limits(ops), stampMsMax)
-                .ifPresent(this::onOpsDone);
+        Allowed allowed = new Allowed(granted.rights().limits(ops), wallMs.getAsLong());
+        long stampMsMax = allowed.nowMs() + settings.limits().clockAheadMsMax();
+        inFlight.submit(granted.rights().judge(ops), allowed, stampMsMax).ifPresent(this::onOpsDone);
     }
 
     void onOpsDone(OpsInFlight.Frame frame) {

@@ -204,7 +204,7 @@ final class Admission {
 
     private List<Rejection> refused(Apply apply) {
         List<Rejection> refused = new ArrayList<>(0);
-        Allowed allowed = new Allowed(apply.rows(), apply.stampMsMax() - limits.clockAheadMsMax());
+        Allowed allowed = apply.allowed().orAt(apply.stampMsMax() - limits.clockAheadMsMax());
         for (Op op : apply.ops()) {
             decide(op, apply.stampMsMax(), allowed, pending(op.map(), op.key())).ifPresent(refused::add);
         }

@@ -13,14 +13,22 @@ import org.jspecify.annotations.Nullable;
  * What a client may write in maps of which not all entries are its business.
  *
  * @param rows outside of which it changes nothing in their maps; in others it may change anything
- * @param nowMs the time at which it writes
+ * @param nowMs the time at which it writes, by the node that it is connected to; 0 where that one does not tell
  */
-record Allowed(List<Selection> rows, long nowMs) {
+public record Allowed(List<Selection> rows, long nowMs) {
+    /** Of who may write all entries. */
+    public static final Allowed ALL = new Allowed(List.of(), 0);
+
     /** Long enough for the replicas of a partition to bring each other up to date. */
     private static final long BEHIND_MS = 10_000;
 
     /** A client's clock is corrected no better than to a round trip. One that has seen a stamp from further ahead has to wait. */
     private static final long LEAD_MS = 1_000;
+
+    /** The same at this time if none is told, as by a node of an earlier version. */
+    Allowed orAt(long ms) {
+        return nowMs == 0 ? new Allowed(rows, ms) : this;
+    }
 
     /** Whether it may change an entry that is so: one of its own, or none. */
     boolean isToChange(Op op, @Nullable Cell state) {

@@ -5,7 +5,6 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
-import io.topgun.protocol.Selection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,9 +13,8 @@ import java.util.List;
  *
  * @param bytes their size on the wire, about; reckoned once, while they are in the processor's cache
  * @param stampMsMax what is stamped later is from the future
- * @param rows the selections outside of which the client may change nothing in their maps
  */
-public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> rows, Submission submission) {
+public record Apply(List<Op> ops, long bytes, long stampMsMax, Allowed allowed, Submission submission) {
     /** What may wait on a node of the operations of its clients, and as much again of those of other nodes. */
     public static final long HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
@@ -25,11 +23,11 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
 
     /** Operations of who may write all entries. */
     public Apply(List<Op> ops, long stampMsMax, Submission submission) {
-        this(ops, stampMsMax, List.of(), submission);
+        this(ops, stampMsMax, Allowed.ALL, submission);
     }
 
-    public Apply(List<Op> ops, long stampMsMax, List<Selection> rows, Submission submission) {
-        this(ops, bytes(ops), stampMsMax, rows, submission);
+    public Apply(List<Op> ops, long stampMsMax, Allowed allowed, Submission submission) {
+        this(ops, bytes(ops), stampMsMax, allowed, submission);
     }
 
     /** Size of operations, about, each with the names of its fields: they go to partitions of their own. */
@@ -57,7 +55,7 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, List<Selection> r
             boolean mayBeStale = apply.ops().stream()
                     .map(Op::delta)
                     .anyMatch(delta -> staleness.isStale(delta, null) || FieldsCell.touchesNothing(delta, null));
-            if (mayBeStale || !apply.rows().isEmpty()) {
+            if (mayBeStale || !apply.allowed().rows().isEmpty()) {
                 apply.refuse(ErrorCode.NOT_PERSISTED, "the replica is not live yet");
             } else {
                 rest.add(apply);

@@ -86,7 +86,8 @@ public final class LocalReplicas {
     /** The same if it can judge these operations: what is allowed only for some entries takes one that has them all. */
     public Optional<Live> taking(int partition, Apply apply) {
         return of(partition)
-                .filter(replica -> apply.rows().isEmpty() || readable(partition).isPresent());
+                .filter(replica ->
+                        apply.allowed().rows().isEmpty() || readable(partition).isPresent());
     }
 
     /** Whether a live sibling should have these operations rather than the replica here. */

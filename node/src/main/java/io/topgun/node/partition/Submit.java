@@ -13,12 +13,33 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Operations that came to another node, for which the level is waited for a while; answered by {@link Submit.Result}.
  *
  * @param rows names of the selections outside of which the client may change nothing in their maps
+ * @param nowMs at the client's node, whose limits may be others than here
  */
 public record Submit(
-        long tag, List<Op> ops, long stampMsMax, List<String> rows, Level level, ActorRef<Submit.Result> replyTo)
+        long tag,
+        List<Op> ops,
+        long stampMsMax,
+        List<String> rows,
+        long nowMs,
+        Level level,
+        ActorRef<Submit.Result> replyTo)
         implements PartitionReplica.Command {
     public Submit {
         rows = List.copyOf(rows);
+    }
+
+    /** Those that this node's replicas do not take, for another node. */
+    public static Submit of(long tag, Apply apply, ActorRef<Result> replyTo) {
+        Allowed allowed = apply.allowed();
+        List<String> rows = allowed.rows().stream().map(Selection::name).toList();
+        return new Submit(
+                tag,
+                apply.ops(),
+                apply.stampMsMax(),
+                rows,
+                allowed.nowMs(),
+                apply.submission().wanted(),
+                replyTo);
     }
 
     /** What was refused of them, and the level of the rest. */
@@ -37,11 +58,8 @@ public record Submit(
             waitingBytes.addAndGet(-heapBytes);
             peers.reply(replyTo, new Result(tag, done.rejections(), done.level()));
         });
-        return new Apply(
-                ops,
-                bytes,
-                stampMsMax,
-                rows.stream().map(row -> Selection.of(row).orElseThrow()).toList(),
-                submission);
+        List<Selection> selections =
+                rows.stream().map(row -> Selection.of(row).orElseThrow()).toList();
+        return new Apply(ops, bytes, stampMsMax, new Allowed(selections, nowMs), submission);
     }
 }

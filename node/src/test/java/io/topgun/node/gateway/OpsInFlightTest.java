@@ -10,6 +10,7 @@ import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.node.hub.Source;
 import io.topgun.node.hub.Subscriber;
+import io.topgun.node.partition.Allowed;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
@@ -116,14 +117,14 @@ class OpsInFlightTest {
     }
 
     private Message.Ack ackAtOnce(Message.Ops frame) {
-        OpsInFlight.Frame refused = inFlight.submit(frame, List.of(), 10).orElseThrow();
+        OpsInFlight.Frame refused = inFlight.submit(frame, Allowed.ALL, 10).orElseThrow();
         assertEquals(List.of(), done);
         return inFlight.done(refused, 99);
     }
 
     @Test
     void shouldGiveEachOperationToThePartitionOfItsKeyInOrder() {
-        inFlight.submit(frame(0, 1000), List.of(), 10);
+        inFlight.submit(frame(0, 1000), Allowed.ALL, 10);
         int count = 0;
         for (Map.Entry<Integer, Apply> entry : submitted.entrySet()) {
             long before = -1;
@@ -139,7 +140,7 @@ class OpsInFlightTest {
 
     @Test
     void shouldAcknowledgeOnceWhenEveryPartitionIsDone() {
-        inFlight.submit(frame(5, 100), List.of(), 10);
+        inFlight.submit(frame(5, 100), Allowed.ALL, 10);
         assertTrue(inFlight.isFull(100));
         assertFalse(inFlight.isFull(101));
         assertTrue(bytesInFlight.get() > 0);
@@ -154,7 +155,7 @@ class OpsInFlightTest {
 
     @Test
     void shouldKeepNoCellOfAFrameThatWaitsToBeAcknowledged() {
-        inFlight.submit(frame(5, 1), List.of(), 10);
+        inFlight.submit(frame(5, 1), Allowed.ALL, 10);
         WeakReference<Op> op =
                 new WeakReference<>(submitted.values().iterator().next().ops().getFirst());
         submitted.values().forEach(apply -> apply.submission().completed(List.of(), Level.PERSISTED));
@@ -167,7 +168,7 @@ class OpsInFlightTest {
     @Test
     void shouldTellRefusedOperationsApartFromAccepted() {
         Rejection undecodable = new Rejection(4, ErrorCode.INVALID_VALUE, "");
-        inFlight.submit(frame(List.of(op(1, 1), op(2, 1), op(5, 1)), undecodable), List.of(), 10);
+        inFlight.submit(frame(List.of(op(1, 1), op(2, 1), op(5, 1)), undecodable), Allowed.ALL, 10);
         Rejection stale = new Rejection(2, ErrorCode.STALE, "");
         submitted
                 .values()
@@ -193,7 +194,7 @@ class OpsInFlightTest {
     /** Whether it has what comes from the future already, only the partition knows. */
     @Test
     void shouldLeaveStampsToThePartition() {
-        inFlight.submit(frame(List.of(op(1, 11))), List.of(), 10);
+        inFlight.submit(frame(List.of(op(1, 11))), Allowed.ALL, 10);
         Apply apply = submitted.values().iterator().next();
         assertEquals(List.of(op(1, 11)), apply.ops());
         assertEquals(10, apply.stampMsMax());

@@ -17,6 +17,8 @@ import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Selection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,7 +57,14 @@ class AllowedTest {
     }
 
     private List<ErrorCode> ada(Op op, long stampMsMax) {
-        Apply apply = new Apply(List.of(op), stampMsMax, ADAS, new Submission(1, Level.PERSISTED, done -> {}));
+        return ada(op, stampMsMax, 0); // as a node of an earlier version passes it on
+    }
+
+    private List<ErrorCode> ada(Op op, long stampMsMax, long nowMs) {
+        Submission submission = new Submission(1, Level.PERSISTED, done -> {});
+        Apply taken = new Apply(List.of(op), stampMsMax, new Allowed(ADAS, nowMs), submission);
+        Apply apply =
+                Submit.of(1, taken, TestInbox.<Submit.Result>create().getRef()).toApply(Peers.NONE, new AtomicLong());
         Admission.Decision decision = state.admission(Limits.defaults(), false).decide(List.of(apply));
         if (!decision.effects().isEmpty()) {
             state.apply(Histories.merged(decision.effects()));
@@ -111,6 +120,18 @@ class AllowedTest {
         state.apply(Histories.merged("tasks", "k", bobs));
         assertEquals(FORBIDDEN, ada("tasks", "k", update("owner", "ada")));
         assertEquals(TAKEN, ada("tasks", "k", taskOf("ada")));
+    }
+
+    /** As while that limit is changed, node by node. */
+    @ParameterizedTest
+    @ValueSource(longs = {5_000, 120_000})
+    void shouldGoByTheTimeOfTheClientsNodeWhateverThatLetsStampsBeAhead(long aheadMsMax) {
+        ms = 100_000;
+        FieldsCell bobs =
+                FieldsCell.set(Stamp.of(ms++, 0, "w"), Life.until(130_000), new String[] {"owner"}, text("bob"));
+        state.apply(Histories.merged("tasks", "bobs", bobs));
+        assertEquals(FORBIDDEN, ada(new Op(1, "tasks", "bobs", taskOf("ada")), ms + aheadMsMax, ms));
+        assertEquals(TAKEN, ada(new Op(1, "tasks", "k", taskOf("ada")), ms + aheadMsMax, ms));
     }
 
     /** It may have been made at another replica a moment ago. */

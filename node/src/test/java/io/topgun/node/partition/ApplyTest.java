@@ -21,8 +21,11 @@ class ApplyTest {
     void shouldRefuseWhatIsAllowedForSomeEntriesOnly() {
         Submission submission = new Submission(1, Level.PERSISTED, done -> {});
         List<Selection> rows = List.of(Selection.of("m?{\"a\":1}").orElseThrow());
-        Apply limited =
-                new Apply(List.of(new Op(1, "m", "k", Histories.value(400, 1))), Long.MAX_VALUE, rows, submission);
+        Apply limited = new Apply(
+                List.of(new Op(1, "m", "k", Histories.value(400, 1))),
+                Long.MAX_VALUE,
+                new Allowed(rows, 400),
+                submission);
         assertEquals(List.of(), Apply.refuseOlder(List.of(limited), 100));
         assertEquals(ErrorCode.NOT_PERSISTED, submission.rejections().getFirst().code());
     }

@@ -168,6 +168,12 @@ class ClusterMessagesTest {
         assertFalse(((PartitionReplica.Read) back).isPeek());
     }
 
+    @Test
+    void shouldReadOperationsOfAnEarlierVersionThatTellsNoTime() throws Exception {
+        Object back = ofEarlierVersion(Submit.class.getName(), fields -> assertNotNull(fields.remove("nowMs")));
+        assertEquals(0, ((Submit) back).nowMs());
+    }
+
     /** A message without some of its fields: nodes are upgraded one after the other. */
     private static Object ofEarlierVersion(String type, Consumer<ObjectNode> change) throws Exception {
         Object message = make(Class.forName(type));

@@ -51,7 +51,7 @@ class LocalReplicasTest {
         TestInbox<Submit.Result> answers = TestInbox.create();
         List<Op> ops = List.of(new Op(1, "m", "k", Histories.value(1, 1)));
         new LocalReplicas()
-                .deliver(0, new Submit(1, ops, 10, List.of(), Level.PERSISTED, answers.getRef()), Peers.NONE);
+                .deliver(0, new Submit(1, ops, 10, List.of(), 0, Level.PERSISTED, answers.getRef()), Peers.NONE);
         assertEquals(
                 ErrorCode.NOT_PERSISTED,
                 answers.receiveMessage().rejections().getFirst().code());
@@ -68,7 +68,7 @@ class LocalReplicasTest {
         replicas.register(0, replica);
         List<Op> ops = List.of(new Op(1, "m", "k", Histories.value(1, 1)));
         for (int tag = 1; tag <= 2; tag++) {
-            replicas.deliver(0, new Submit(tag, ops, 10, List.of(), Level.PERSISTED, answers.getRef()), Peers.NONE);
+            replicas.deliver(0, new Submit(tag, ops, 10, List.of(), 0, Level.PERSISTED, answers.getRef()), Peers.NONE);
         }
         List<Submit.Result> refused = answers.getAllReceived();
         assertEquals(1, refused.size());
@@ -87,7 +87,7 @@ class LocalReplicasTest {
                 .bytes(new byte[(int) (Apply.HEAP_BYTES_MAX / 100)])
                 .toByteArray();
         List<Op> ops = List.of(new Op(1, "m", "k", ValueCell.set(Stamp.of(1, 0, "w"), value, Life.FOREVER)));
-        Submit submit = new Submit(1, ops, 10, List.of(), Level.PERSISTED, answers.getRef());
+        Submit submit = new Submit(1, ops, 10, List.of(), 0, Level.PERSISTED, answers.getRef());
         for (int partition = 0; partition < 110; partition++) {
             Inbox inbox = new Inbox(10, Runnable::run, () -> {});
             replicas.register(partition, new LocalReplicas.Live(inbox, waiting, new Head(), new RecentAnswers()));
