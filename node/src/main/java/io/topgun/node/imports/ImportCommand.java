@@ -86,8 +86,8 @@ public final class ImportCommand {
                             return new Ended(outcome, progress.seconds());
                         }
                         case Importer.Again again -> {
-                            if (again.rowsTaken() > 0 && ++setbacks == SETBACKS_MAX) {
-                                throw new IOException(setBack(again.rowsTaken(), uplink.why()));
+                            if (again.rowsDone() > 0 && ++setbacks == SETBACKS_MAX) {
+                                throw new IOException(setBack(again.rowsDone(), uplink.why()));
                             }
                             start = start.after(again);
                         }
@@ -97,9 +97,9 @@ public final class ImportCommand {
         }
     }
 
-    private static String setBack(long rowsTaken, String why) {
+    private static String setBack(long rowsDone, String why) {
         return "It had to begin anew %d times, last behind %d rows (%s). Does a proxy end connections, or limit their messages?"
-                .formatted(SETBACKS_MAX, rowsTaken, why.strip());
+                .formatted(SETBACKS_MAX, rowsDone, why.strip());
     }
 
     private static String goingOn(ResumeState earlier, Path stateFile) {

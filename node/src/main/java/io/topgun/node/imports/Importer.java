@@ -56,7 +56,7 @@ final class Importer {
     private ResumeState state;
     private Stamps stamps;
     private long nextRow;
-    private long rowsTaken;
+    private long rowsDone;
     private long savedNanos;
     /** The first row that the node refused: a later run begins with it, to tell of it again. */
     private long refusedRow = Long.MAX_VALUE;
@@ -89,9 +89,9 @@ final class Importer {
     /**
      * A new run is to send all rows: with later stamps, or with the same to another node, as nothing tells that it is of the same cluster, or under other limits.
      *
-     * @param rowsTaken that nodes have acknowledged in this one
+     * @param rowsDone that nodes have taken, or refused for good, in this one
      */
-    record Again(Message.Welcome welcome, long rowsTaken) implements End {}
+    record Again(Message.Welcome welcome, long rowsDone) implements End {}
 
     /** A run at the node that has greeted last. */
     Importer(ImportOptions options, RowFile file, Uplink uplink, Progress progress, Start start) throws IOException {
@@ -150,7 +150,7 @@ final class Importer {
             if (again.isPresent()) {
                 welcome = again.get();
                 if (!state.at(welcome.nodeId(), welcome.limits()).equals(state)) {
-                    return new Again(welcome, rowsTaken);
+                    return new Again(welcome, rowsDone);
                 }
                 level = welcome.highestLevel();
                 window.unsendAll();
@@ -160,7 +160,7 @@ final class Importer {
             receive();
             if (stamps == Stamps.REPLACED) {
                 uplink.lose("beginning anew"); // what is still to be answered has the same ids
-                return new Again(welcome, rowsTaken);
+                return new Again(welcome, rowsDone);
             }
             saveNowAndThen();
             if (overload.hasLasted(patience)) {
@@ -259,7 +259,7 @@ final class Importer {
         boolean isDone = ack.level().compareTo(level) >= 0;
         for (Run run : ack.runs()) {
             if (isDone) {
-                rowsTaken += window.settle(run);
+                rowsDone += window.settle(run);
                 overload.reset();
             } else {
                 window.unsend(run);
@@ -277,6 +277,7 @@ final class Importer {
                 overload.start();
                 why = ": " + rejection.text();
             } else if (window.settle(row) > 0) {
+                rowsDone++;
                 overload.reset();
                 rejected.add(rejection.opId(), rejection.code().name(), rejection.text());
                 refusedRow = Math.min(refusedRow, rejection.opId());

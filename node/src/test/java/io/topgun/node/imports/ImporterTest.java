@@ -22,6 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ImporterTest {
     private static final long BACKOFF_MS_MIN = 125;
@@ -54,7 +56,7 @@ class ImporterTest {
                 Importer.Start start = start(options, uplink);
                 Importer.Again other = run(options, uplink, start);
                 assertEquals("b", other.welcome().nodeId());
-                assertEquals(0, other.rowsTaken(), "nor the one that it has rejected itself");
+                assertEquals(0, other.rowsDone(), "nor the one that it has rejected itself");
 
                 long startNanos = System.nanoTime();
                 assertEquals(
@@ -65,12 +67,15 @@ class ImporterTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @Timeout(20)
-    void shouldGiveUpWhenItHasToBeginAnewAgainAndAgain(@TempDir Path dir) throws Exception {
+    void shouldGiveUpWhenItHasToBeginAnewAgainAndAgain(boolean isTaken, @TempDir Path dir) throws Exception {
         Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"},{\"id\":\"l\"}]");
         try (SendingOnNode balancer = new SendingOnNode("a", "b")) {
-            balancer.tell(new Message.Ack(Level.REPLICATED, List.of(new Run(0, 1)), List.of(), 0));
+            List<Run> taken = isTaken ? List.of(new Run(0, 1)) : List.of();
+            List<Rejection> refused = isTaken ? List.of() : List.of(new Rejection(0, ErrorCode.FORBIDDEN, ""));
+            balancer.tell(new Message.Ack(Level.REPLICATED, taken, refused, 0));
             ByteArrayOutputStream said = new ByteArrayOutputStream();
             PrintStream out = new PrintStream(said, true, UTF_8);
             List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", balancer.url());
