@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Hears of the cluster's nodes, and tells them of this one; gathers for a moment what changes at once, as at a start. */
 final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
-    private static final Key<LWWMap<String, Told>> KEY = LWWMapKey.create("topgun-nodes");
+    static final Key<LWWMap<String, Told>> KEY = LWWMapKey.create("topgun-nodes");
     private static final Set<MemberStatus> MEMBERS =
             Set.of(MemberStatus.up(), MemberStatus.weaklyUp(), MemberStatus.leaving());
     private static final Duration GATHER = Duration.ofMillis(100);

@@ -14,10 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Three nodes that tell each other of themselves over real remoting. */
 class DistributedDirectoryTest {
@@ -44,6 +49,7 @@ class DistributedDirectoryTest {
         ActorSystem<Object> system = IslandsTest.system(number, port, """
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = off
                 pekko.cluster { gossip-interval = 200ms, jmx.enabled = off, split-brain-resolver.stable-after = 2s }
+                pekko.cluster.distributed-data.max-pruning-dissemination = 1s
                 """);
         NodeId id = NodeId.of(Cluster.get(system).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
@@ -138,5 +144,24 @@ class DistributedDirectoryTest {
         awaitAllKnow(List.of(first, third, again));
         assertTrue(again.id().uid() != second.id().uid());
         assertEquals(ReplicaState.ABSENT, first.state(again, 7));
+
+        // A leader that is restarted between the two steps of that leaves a marker for good.
+        await().atMost(PATIENCE).until(() -> !writers(third).contains(second.id()));
+    }
+
+    /** The runs that have not been pruned from the directory's version vector. */
+    private static List<NodeId> writers(Node node) {
+        Replicator.GetResponse<LWWMap<String, Told>> response =
+                AskPattern.<Replicator.Command, Replicator.GetResponse<LWWMap<String, Told>>>ask(
+                                DistributedData.get(node.system()).replicator(),
+                                replyTo -> new Replicator.Get<>(DirectoryKeeper.KEY, Replicator.readLocal(), replyTo),
+                                PATIENCE,
+                                node.system().scheduler())
+                        .toCompletableFuture()
+                        .join();
+        var directory = ((Replicator.GetSuccess<LWWMap<String, Told>>) response).get(DirectoryKeeper.KEY);
+        return CollectionConverters.asJava(directory.modifiedByNodes()).stream()
+                .map(NodeId::of)
+                .toList();
     }
 }
