@@ -37,6 +37,8 @@ public final class Main {
     /** What Java makes of each byte beyond ASCII where no locale is set, as under cron: keys that differ in those would be one. */
     private static final String UNDECODED = "\uFFFD";
 
+    private static final String OTHER_LOCALE = " has characters that this locale does not: set LC_ALL=C.UTF-8";
+
     private Main() {}
 
     /** Runs a command; exits with 2 if it is not one. */
@@ -45,7 +47,10 @@ public final class Main {
         if (args.length == 0) {
             refuse(USAGE);
         } else if (Arrays.stream(args).anyMatch(arg -> arg.contains(UNDECODED))) {
-            refuse("An argument has characters that this locale does not: set LC_ALL=C.UTF-8");
+            refuse("An argument" + OTHER_LOCALE);
+        } else if (System.getProperty("user.dir", "").contains(UNDECODED)) {
+            // Java would look for the store in another directory than RocksDB, and take it for damaged.
+            refuse("The name of the working directory" + OTHER_LOCALE);
         } else {
             switch (args[0]) {
                 case "start" -> start(args);

@@ -9,6 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node on a machine that denies it something. */
 class HostIT {
@@ -29,9 +31,14 @@ class HostIT {
         }
     }
 
-    @Test
-    void shouldRefuseAnArgumentWhenItsCharactersAreLost() throws Exception {
-        try (NodeProcess command = inShell("LC_ALL=C exec \"$@\" import f m --key \"$(printf '\\344')-{id}\"")) {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "exec \"$@\" import f m --key \"$other-{id}\"",
+                "mkdir $other && (cd $other && exec \"$@\" status); code=$?; rmdir $other; exit $code"
+            })
+    void shouldRefuseANameWhenItsCharactersAreLost(String script) throws Exception {
+        try (NodeProcess command = inShell("export LC_ALL=C; other=$(printf '\\303\\244'); " + script)) {
             assertEquals(2, command.exitCode(60));
             assertTrue(command.output().contains("LC_ALL=C.UTF-8"), command.output());
         }
