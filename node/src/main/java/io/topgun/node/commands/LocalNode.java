@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** A node that runs as a process of its own on this machine; its output goes to a file beside its data. */
@@ -16,6 +17,9 @@ final class LocalNode {
     private static final int DOWNED = 3;
 
     private static final Duration PATIENCE = Duration.ofMillis(800);
+
+    /** What these say is in the command already, and an agent must not be loaded twice. */
+    private static final Set<String> JVM_OPTIONS = Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     private final String url;
     private final Path log;
@@ -34,8 +38,9 @@ final class LocalNode {
     }
 
     private Process launch() throws IOException {
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeAll(JVM_OPTIONS);
+        return builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
     }

@@ -22,7 +22,10 @@ class ClusterCommandIT {
         List<String> command = NodeProcess.command();
         command.addAll(List.of("cluster", "1", "--data", dir.toString(), "--config", config.toString()));
         command.addAll(List.of("--port", Integer.toString(NodeProcess.freePort())));
-        Process cluster = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        // A node that got this twice would end for that.
+        builder.environment().put("JDK_JAVA_OPTIONS", "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n");
+        Process cluster = builder.start();
         String output = new String(cluster.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(1, cluster.waitFor(), output);
         assertTrue(output.contains("topgun.http.prot"), output);
