@@ -34,6 +34,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -175,6 +176,7 @@ public final class Main {
 
     /** Runs what is asked for. */
     public static void main(String[] args) throws IOException, InterruptedException, MissingPeer {
+        Locale.setDefault(Locale.ROOT); // numbers are formatted into settings and commands
         HazelcastMember.prepareClients();
         Request request;
         try {

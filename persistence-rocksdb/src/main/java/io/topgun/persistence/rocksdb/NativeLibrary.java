@@ -28,7 +28,7 @@ final class NativeLibrary {
             throw new RocksStoreException(
                     RocksStoreException.Reason.IO,
                     "RocksDB's library runs neither from " + dir + " nor from the temporary directory"
-                            + " (where both are mounted noexec, name another in ROCKSDB_SHAREDLIB_DIR)",
+                            + " (it needs libstdc++; where both are mounted noexec, name another in ROCKSDB_SHAREDLIB_DIR)",
                     e);
         }
     }
