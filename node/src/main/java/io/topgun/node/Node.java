@@ -157,16 +157,11 @@ final class Node {
 
     private CompletionStage<Started> run(NodeSettings settings) {
         var found = CompletableFuture.supplyAsync(() -> StoredPartitions.find(store, logEnds), blocking());
-        NodeMetrics.bind(registry, replicas, clock, store, directory);
-        NodeMetrics.bindPartitions(registry, directory, settings.cluster().replicas());
-        NodeMetrics.bindCertificates(registry, settings.config().getString("topgun.cluster.tls-dir"));
-        NodeMetrics.bindKeys(registry, sessionSettings.access());
-        space.bindTo(registry);
         guardHeap(settings);
         Ending.watch(membership, vitals);
         system.scheduler().scheduleAtFixedRate(HOLD_UP_MAX, HOLD_UP_MAX, inHand::goOn, system.executionContext());
         Peers peers = RemotePeers.open(system, membership.self(), replicas);
-        NodeMetrics.bindTroubles(registry, troubles, directory, peers);
+        bindMetrics(settings, peers);
         ActorRef<Hub.Command> hub = hub(peers);
         SyncRoute sync = new SyncRoute(
                 system,
@@ -181,7 +176,6 @@ final class Node {
         Backups backups =
                 new Backups(settings.dataDir(), storeDir, store::copyTo, Clock.systemUTC(), File::getUsableSpace);
         blocking().execute(backups::tidy);
-        NodeMetrics.bindLocks(registry, locks);
         vitals.repeat(() -> troubles.look(peers, why -> sendAway(sync, why)), "watch", WATCH_EVERY, blocking());
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());
         HttpRoutes.Ports ports = new HttpRoutes.Ports(
@@ -206,6 +200,23 @@ final class Node {
                 .thenCompose(http -> found.thenComposeAsync(stored -> whenFound(settings), blocking())
                         .thenAcceptAsync(known -> begin(settings, http, found.join(), peers, hub), blocking())
                         .thenCompose(begun -> whenServing(http)));
+    }
+
+    private void bindMetrics(NodeSettings settings, Peers peers) {
+        int wanted = settings.cluster().replicas();
+        NodeMetrics.bind(registry, replicas, clock, store, directory);
+        NodeMetrics.bindHealth(registry, () -> whyNotReady().isEmpty(), () -> status(wanted));
+        NodeMetrics.bindPartitions(registry, directory, wanted);
+        NodeMetrics.bindTroubles(registry, troubles, directory, peers);
+        NodeMetrics.bindKeys(registry, sessionSettings.access());
+        NodeMetrics.bindLocks(registry, locks);
+        space.bindTo(registry);
+        String tlsDir = settings.config().getString("topgun.cluster.tls-dir");
+        if (!tlsDir.isEmpty()) {
+            CertificateLife certificate = new CertificateLife(Path.of(tlsDir));
+            certificate.bindTo(registry);
+            vitals.repeat(certificate::look, "certificate", CertificateLife.LOOK_EVERY, blocking());
+        }
     }
 
     private ClusterStatus status(int wanted) {

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.topgun.node.access.Access;
 import io.topgun.node.clock.NodeClock;
+import io.topgun.node.cluster.ClusterStatus;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
@@ -19,14 +20,11 @@ import io.topgun.node.locks.Locks;
 import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.Peers;
 import io.topgun.node.partition.ReplicationMetrics;
-import io.topgun.node.settings.SettingsException;
-import io.topgun.node.settings.TlsFiles;
 import io.topgun.persistence.rocksdb.RocksPersistence;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** What a node tells of itself in {@code /metrics}, but for its sessions. */
@@ -69,8 +67,10 @@ final class NodeMetrics {
     }
 
     static void bindLocks(MeterRegistry registry, Locks locks) {
-        new NodeMetrics(registry)
-                .gauge("topgun.lock.voters", "Nodes that decide about locks and are there", locks, Locks::votersThere);
+        NodeMetrics metrics = new NodeMetrics(registry);
+        metrics.gauge("topgun.lock.voters", "Nodes that decide about locks and are there", locks, Locks::votersThere);
+        metrics.count(
+                "topgun.lock.undecided", "Requests for locks that nobody decided in time", locks, Locks::undecided);
     }
 
     static void bindTroubles(MeterRegistry registry, Troubles troubles, Directory directory, Peers peers) {
@@ -101,21 +101,16 @@ final class NodeMetrics {
         }
     }
 
-    /** Nodes that are connected go on with what has expired; none gets in any more. */
-    static void bindCertificates(MeterRegistry registry, String tlsDir) {
-        if (!tlsDir.isEmpty()) {
-            Gauge.builder("topgun.certificate.left.seconds", () -> secondsLeft(Path.of(tlsDir)))
-                    .description("Until when other nodes take this node's certificate")
-                    .register(registry);
-        }
-    }
-
-    private static double secondsLeft(Path tlsDir) {
-        try {
-            return Duration.between(Instant.now(), TlsFiles.validUntil(tlsDir)).toSeconds();
-        } catch (SettingsException e) { // as after a renewal that went wrong: nodes that are connected do not notice
-            return 0;
-        }
+    /** What {@code /health/ready} and {@code /status} say, for alerts. */
+    static void bindHealth(MeterRegistry registry, BooleanSupplier isReady, Supplier<ClusterStatus> status) {
+        Gauge.builder("topgun.ready", () -> isReady.getAsBoolean() ? 1 : 0)
+                .description("1 while /health/ready answers 200")
+                .register(registry);
+        Gauge.builder(
+                        "topgun.under.replicated.partitions",
+                        () -> status.get().underReplicated().size())
+                .description("Partitions with fewer live replicas than there can be, on nodes that stay and keep up")
+                .register(registry);
     }
 
     /** Fewer than two: the next fault could cost a write that was acknowledged before its siblings had it. */

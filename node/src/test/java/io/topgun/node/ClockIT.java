@@ -56,6 +56,7 @@ class ClockIT {
                 String why = node.get("/health/ready").body();
                 assertTrue(why.contains("the clock is out of bounds: it stepped by"), why);
                 assertEquals(0, node.metric("topgun_clock_trusted"));
+                assertEquals(0, node.metric("topgun_ready"));
                 peer.send(new Message.Ping(1));
                 long told = peer.expect(Message.Pong.class).clockMs();
                 assertTrue(Math.abs(told - System.currentTimeMillis()) < 30_000, "clients are told the time as it was");

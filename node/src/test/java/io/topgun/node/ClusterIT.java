@@ -97,8 +97,11 @@ class ClusterIT {
                 int before = writer.acknowledgedCount();
                 await().atMost(PATIENCE).until(() -> writer.acknowledgedCount() > before + 200);
                 try (NodeProcess again = join("3", first, settings)) {
+                    await().atMost(PATIENCE).until(() -> first.metric("topgun_under_replicated_partitions") > 0);
                     awaitLive(3, first, second, again);
                     assertEquals(200, again.get("/health/ready").statusCode());
+                    assertEquals(1, again.metric("topgun_ready"));
+                    assertEquals(0, again.metric("topgun_under_replicated_partitions"));
                     writer.stop();
                     await().atMost(PATIENCE).untilAsserted(() -> assertEquals(List.of(), writer.lost(again.port())));
                     second.terminate();
@@ -319,8 +322,8 @@ class ClusterIT {
                 await().atMost(PATIENCE).until(() -> own.output().contains("This node has joined"));
             }
             assertTrue(first.metric("topgun_certificate_left_seconds") > 0);
-            Files.delete(dir.resolve("ours/tls.key"));
-            assertEquals(0, first.metric("topgun_certificate_left_seconds"), "no node would take it again");
+            Files.delete(dir.resolve("ours/tls.key")); // no node would take it again
+            await().atMost(PATIENCE).until(() -> first.metric("topgun_certificate_left_seconds") == 0);
         }
     }
 

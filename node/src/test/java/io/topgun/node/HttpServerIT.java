@@ -27,6 +27,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,17 +42,21 @@ class HttpServerIT extends HttpByHand {
     private static final int UNREAD_BYTES_MAX = 16 << 20;
 
     @Test
-    void shouldExplainEveryMetric() throws Exception {
-        String metrics;
-        try (Socket socket = connect()) {
-            send(socket, "GET /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n");
-            metrics = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
+    void shouldExplainEveryMetricAndHaveThoseOfTheAlerts() throws Exception {
+        String metrics = node.get("/metrics").body();
         assertTrue(metrics.contains("topgun_store_commit_seconds_count"), metrics);
         assertTrue(metrics.lines().anyMatch(line -> line.matches("disk_free_bytes.path=\".*/store\".*")), metrics);
         assertEquals(
                 List.of(),
                 metrics.lines().filter(line -> line.matches("# HELP \\S+\\s*")).toList());
+        List<String> lacking = Pattern.compile("\\b(topgun|jvm|process|disk)_\\w+")
+                .matcher(Files.readString(NodeProcess.ROOT.resolve("deploy/alerts.yaml")))
+                .results()
+                .map(MatchResult::group)
+                .filter(name -> !metrics.contains("# TYPE " + name + " "))
+                .toList();
+        // It has neither TLS nor signed tokens.
+        assertEquals(List.of("topgun_certificate_left_seconds", "topgun_signing_keys_age_seconds"), lacking);
     }
 
     @Test

@@ -25,7 +25,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited, Map
     private static final JsonFactory JSON = new JsonFactory();
 
     /** Partitions with fewer live replicas than there can be, on nodes that stay and keep up: who stops the next one counts on these. */
-    List<Integer> underReplicated() {
+    public List<Integer> underReplicated() {
         return partitions(
                 node -> node.keepsUp()
                         && !node.isLeaving()

@@ -49,7 +49,7 @@ public final class Links {
         return probes.delay(to.address());
     }
 
-    /** Whether the link to a member has had to connect anew repeatedly in the last minutes, or is half a minute behind, though heartbeats pass. */
+    /** Whether the link to a member has had to connect anew repeatedly in the last minutes, or its ordinary lane is half a minute behind, though heartbeats pass. */
     public boolean isFailing(NodeId to) {
         return probes.isFailing(to.address());
     }

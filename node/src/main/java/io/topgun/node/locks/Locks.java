@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ public final class Locks {
     private final LockPost post;
     private final Group group;
     private final AtomicBoolean isUndecided = new AtomicBoolean();
+    private final LongAdder undecided = new LongAdder();
     private final Set<Question> open = ConcurrentHashMap.newKeySet();
     /** The store of the node that has decided last, or was said to; 0 if there is none. */
     private final AtomicLong leader = new AtomicLong();
@@ -114,6 +116,11 @@ public final class Locks {
         return group.votersThere();
     }
 
+    /** How many requests to this node nobody has decided in time. */
+    public long undecided() {
+        return undecided.sum();
+    }
+
     /** Has others decide, as this node cannot write. */
     public void stepDown() {
         group.stepDown();
@@ -141,9 +148,10 @@ public final class Locks {
 
     /** Who asks is told each time that nobody decides; an operator once. */
     private LockAnswer noted(LockAnswer answer) {
-        if (answer instanceof LockAnswer.Undecided undecided) {
+        if (answer instanceof LockAnswer.Undecided none) {
+            undecided.increment();
             if (!isUndecided.getAndSet(true)) {
-                LOG.warn("No lock is given: {}. See Locks in docs/operations.md", undecided.why());
+                LOG.warn("No lock is given: {}. See Locks in docs/operations.md", none.why());
             }
         } else if (isUndecided.getAndSet(false)) {
             LOG.info("Locks are given again");

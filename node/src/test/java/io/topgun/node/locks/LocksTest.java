@@ -348,6 +348,7 @@ class LocksTest {
         directory.othersAre();
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "b").join());
+        assertEquals(2, locks.undecided());
         assertEquals(
                 List.of(
                         "[WARN] No lock is given: no majority of the nodes that decide about locks. See Locks in docs/operations.md",
