@@ -40,6 +40,11 @@ final class Members {
         members.add(node);
     }
 
+    /** Whether this node is one. */
+    boolean isMember() {
+        return members.contains(self.info().id());
+    }
+
     void left(NodeId node) {
         members.remove(node);
         unreachable.remove(node);
@@ -102,6 +107,6 @@ final class Members {
 
     private boolean isComplete() {
         NodeId own = self.info().id();
-        return members.contains(own) && members.stream().allMatch(node -> node.equals(own) || told.containsKey(node));
+        return isMember() && members.stream().allMatch(node -> node.equals(own) || told.containsKey(node));
     }
 }

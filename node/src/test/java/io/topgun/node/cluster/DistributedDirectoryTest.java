@@ -46,11 +46,15 @@ class DistributedDirectoryTest {
     }
 
     private Node start(int number, int port) {
+        return start(number, port, "");
+    }
+
+    private Node start(int number, int port, String settings) {
         ActorSystem<Object> system = IslandsTest.system(number, port, """
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = off
                 pekko.cluster { gossip-interval = 200ms, jmx.enabled = off, split-brain-resolver.stable-after = 2s }
                 pekko.cluster.distributed-data.max-pruning-dissemination = 1s
-                """);
+                """ + settings);
         NodeId id = NodeId.of(Cluster.get(system).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
                 system,
@@ -147,6 +151,24 @@ class DistributedDirectoryTest {
 
         // A leader that is restarted between the two steps of that leaves a marker for good.
         await().atMost(PATIENCE).until(() -> !writers(third).contains(second.id()));
+    }
+
+    /** The leader takes whoever has written and is no member for removed, also once it is one, and drops all that it writes. */
+    @Test
+    void shouldHearANodeThatWasJoiningWhenTheLeaderLookedWhomToPrune() {
+        String slowToLetIn =
+                "pekko.cluster { leader-actions-interval = 3s, distributed-data.pruning-interval = 100ms }";
+        Node first = start(2, 0, slowToLetIn);
+        awaitAllKnow(List.of(first));
+        Node second = start(3, 0, slowToLetIn);
+        awaitAllKnow(List.of(first, second));
+
+        await().atMost(PATIENCE)
+                .during(Duration.ofSeconds(3))
+                .until(() -> writers(first).contains(second.id()));
+        second.directory().host(7, 1);
+        second.directory().report(7, ReplicaState.LIVE);
+        await().atMost(PATIENCE).until(() -> first.state(second, 7) == ReplicaState.LIVE);
     }
 
     /** The runs that have not been pruned from the directory's version vector. */
