@@ -47,12 +47,11 @@ final class LiveNotes {
 
     /**
      * Whether a sibling with this frontier may have forgotten what was removed while the replica was away. Else nothing is dropped for it, as
-     * it may be one whose disk was lost. The own frontier tells since when that was only for want of a note: it stands still where nothing is
-     * forgotten, and the retention may have been raised since.
+     * it may be one whose disk was lost. The own frontier tells since when that was only for want of a later note: it stands still where nothing
+     * is forgotten, and the retention may have been raised since.
      */
     boolean isForgotten(long frontierMs, PartitionState state) {
-        long awaySinceMs = state.liveMs() > 0 ? state.liveMs() : state.frontierMs() + retentionMs;
-        return frontierMs > Math.max(state.frontierMs(), awaySinceMs);
+        return frontierMs > (state.liveMs() > state.frontierMs() ? state.liveMs() : state.frontierMs() + retentionMs);
     }
 
     /** What it notes at this time, by a clock that is trusted or not. */

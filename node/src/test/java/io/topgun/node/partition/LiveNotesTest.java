@@ -1,6 +1,8 @@
 package io.topgun.node.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,17 @@ class LiveNotesTest {
         assertNotes(List.of(103L), 103);
         notes.isLive(false, state, 103 * DAY_MS);
         assertNotes(List.of(140L), 140);
+    }
+
+    /** It has taken that of a sibling of another origin, and kept what that one has never had. */
+    @Test
+    void shouldTakeNoFurtherStepOfAFrontierThatHasPassedItsLastNoteForALongAbsence() {
+        state.apply(new Event.Live(100 * DAY_MS, 0)).apply(new Event.FrontierAdvanced(70 * DAY_MS));
+        assertFalse(notes.isForgotten(100 * DAY_MS, state));
+        assertTrue(notes.isForgotten(102 * DAY_MS, state));
+        state.apply(new Event.FrontierAdvanced(102 * DAY_MS));
+        assertFalse(notes.isForgotten(105 * DAY_MS, state));
+        assertTrue(notes.isForgotten(135 * DAY_MS, state));
     }
 
     @Test
