@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.List;
 import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
 import org.apache.pekko.pki.pem.PEMDecoder;
-import org.apache.pekko.pki.pem.PEMLoadingException;
 
 /** The files with which nodes know each other. Pekko reads them at the first connection: too late to tell the operator. */
 public final class TlsFiles {
@@ -47,7 +46,7 @@ public final class TlsFiles {
             Instant end = own.getNotAfter().toInstant();
             Instant endOfAll = authority.getNotAfter().toInstant();
             return end.isBefore(endOfAll) ? end : endOfAll;
-        } catch (IOException | GeneralSecurityException | PEMLoadingException e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) { // the parser of keys throws any kind
             throw new SettingsException("Invalid setting: topgun.cluster.tls-dir is " + dir + ", where " + e);
         }
     }

@@ -266,6 +266,9 @@ class NodeSettingsTest {
             assertTrue(refusal(guarded).contains(tls.toString()), name);
             Files.write(file, good);
         }
+        Path key = tls.resolve("tls.key");
+        Files.writeString(key, Files.readString(key).replace(" PRIVATE KEY", " RSA PRIVATE KEY")); // and is PKCS #8
+        assertTrue(refusal(guarded).contains(tls.toString()));
     }
 
     @ParameterizedTest
