@@ -9,6 +9,7 @@ import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.typesafe.config.Config;
@@ -110,6 +111,9 @@ final class SignedTokens {
         } catch (ParseException e) {
             return new Access.Entry.Refused("the token is wrong");
         } catch (BadJOSEException | JOSEException e) {
+            if (!(e instanceof BadJWTException)) {
+                keys.lookSoon(); // not for its claims: its key may be new, and have no name or that of the one before
+            }
             return new Access.Entry.Refused("the token is refused: " + e.getMessage());
         } catch (RuntimeException e) {
             LOG.debug("a token that the library does not foresee", e);

@@ -116,12 +116,16 @@ final class SigningKeys {
         if (known != null && (id == null || known.getKeyByKeyId(id) != null)) {
             return false;
         }
-        long againMs = LOOK_AGAIN_AFTER.toMillis();
-        if (nowMs.getAsLong() - lookedMs >= againMs) {
+        lookSoon();
+        return known == null || id == null || firstMs(id) + LOOK_AGAIN_AFTER.toMillis() > foundMs;
+    }
+
+    /** Has them read anew, unless that was asked for a moment ago: anybody can. */
+    synchronized void lookSoon() {
+        if (nowMs.getAsLong() - lookedMs >= LOOK_AGAIN_AFTER.toMillis()) {
             lookedMs = nowMs.getAsLong();
             thread.execute(this::look);
         }
-        return known == null || id == null || firstMs(id) + againMs > foundMs;
     }
 
     /** When a missing key was first named. Forgotten is what was long ago: it may have been published since. */

@@ -138,6 +138,19 @@ class SignedTokensTest {
         assertInstanceOf(Access.Entry.Later.class, tokens.judge(token));
     }
 
+    /** Else a Java client would have given up before they are next read. */
+    @Test
+    void shouldLookForAKeyThatWasReplacedUnderItsName() throws Exception {
+        Issuer next = new Issuer("1");
+        String token = next.sign(claims());
+        assertRefused(token);
+        published.set(next.keys());
+        await().until(() -> {
+            nowMs.addAndGet(10_000);
+            return tokens.judge(token) instanceof Access.Entry.Granted;
+        });
+    }
+
     @Test
     void shouldAskToComeAgainWhileThereAreNoKeysYet() throws Exception {
         AtomicReference<String> trouble = new AtomicReference<>("away");
