@@ -55,15 +55,16 @@ export function updateDelta(input: unknown, stamp: Stamp, limits: Limits): Cell 
   return fieldsCell(null, fields.map(nameOf), fields.map(contentOf), stamps);
 }
 
-/** The same for an object that is a value, which changes as a whole; null if there is none. */
+/** The same for an object that is a value, which changes as a whole; null if there is none now, which a stamp may be ahead of. */
 export function rewriteDelta(
   before: ValueCell,
   input: unknown,
   stamp: Stamp,
   limits: Limits,
+  nowMs: number,
 ): Cell | null {
   const fields = changedFields(input, limits);
-  if (!isVisible(before, stamp.ms)) return null;
+  if (!isVisible(before, nowMs)) return null;
   if (!isPlainObject(before.value)) {
     throw new TopGunError('KIND_MISMATCH', 'only an object has fields to update');
   }

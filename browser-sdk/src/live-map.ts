@@ -33,7 +33,7 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
         key,
         (stamp, limits, cell) =>
           cell?.kind === 'value'
-            ? rewriteDelta(cell, fields, stamp, limits)
+            ? rewriteDelta(cell, fields, stamp, limits, replica().nowMs())
             : updateDelta(fields, stamp, limits),
         // A value is written whole, so all that was written to it before has to be there.
         replica().cell(key)?.kind === 'fields',

@@ -193,3 +193,16 @@ it('then keeps the time as it is, though the page has seen old entries only', as
   await client.close();
   expect(Math.abs((await storage.open()) - Date.now())).toBeLessThan(60_000);
 });
+
+it('updates what it shows, though it has seen a stamp from behind the end of its life', async () => {
+  const client = connect();
+  const map = client.getMap<{ n: number }>('numbers');
+  await live(client);
+  const stamp = { ms: Date.now() + 50_000, counter: 0, writer: 'ahead' };
+  const cell = valueCell(stamp, { n: 1 }, { ...FOREVER, expiresMs: Date.now() + 40_000 });
+  const block = blockOf([{ map: 'numbers', key: 'k', cell }]);
+  peer.send({ type: 'DELTA', partition: partitionOf('k'), ref: 0, seq: 7, block });
+  await until('it is there', () => map.size === 1);
+  await map.update('k', { n: 2 }).server;
+  expect(map.get('k')).toEqual({ n: 2 });
+});
