@@ -1,6 +1,6 @@
 # Alerting rules for Prometheus: name this file in `rule_files`. What the metrics mean: ../docs/operations.md.
 # Scrape each node by itself, and give each cluster a job of its own whose name begins with "topgun".
-# Numbers that are marked "yours" are those of three nodes with the default settings. The times let a rolling restart pass.
+# What is marked "yours" is as for three nodes with the default settings. The times let a rolling restart pass.
 groups:
   - name: topgun-cluster
     rules:
@@ -8,13 +8,13 @@ groups:
         expr: max by (job) (topgun_nodes_reachable) < 3 # yours
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: '{{ $labels.job }} has {{ $value }} nodes.' }
+        annotations: { summary: '{{ $labels.job }} has too few nodes: {{ $value }}.' }
       - alert: TopGunMembersDiffer
         expr: topgun_nodes != on (job) group_left () count by (job) (up == 1)
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} has {{ $value }} members, and another number of nodes runs: the cluster is split, or has met another.'
+          summary: '{{ $labels.instance }} has not as many members as there are nodes running: the cluster is split, or has met another.'
       - alert: TopGunPartitionsWithoutReplica
         # A node that has not joined yet sees none.
         expr: max by (job) (topgun_partitions{live="0"} and on (job, instance) process_uptime_seconds > 180) > 0
@@ -22,11 +22,7 @@ groups:
         labels: { severity: critical }
         annotations: { summary: '{{ $value }} partitions of {{ $labels.job }} can be neither read nor written.' }
       - alert: TopGunPartitionsWithOneReplica
-        # Not of a single node, nor where one replica is all that is wanted.
-        expr: >-
-          max by (job) (topgun_partitions{live="1"}
-          and on (job, instance) topgun_nodes > 1
-          and on (job, instance) topgun_partitions{live="2"}) > 0
+        expr: max by (job) (topgun_partitions{live="1"}) > 0 # yours: not for a single node
         for: 5m
         labels: { severity: critical }
         annotations: { summary: '{{ $value }} partitions of {{ $labels.job }} acknowledge nothing as REPLICATED.' }
