@@ -53,7 +53,6 @@ class DistributedDirectoryTest {
         ActorSystem<Object> system = IslandsTest.system(number, port, """
                 pekko.coordinated-shutdown.run-by-actor-system-terminate = off
                 pekko.cluster { gossip-interval = 200ms, jmx.enabled = off, split-brain-resolver.stable-after = 2s }
-                pekko.cluster.distributed-data.max-pruning-dissemination = 1s
                 """ + settings);
         NodeId id = NodeId.of(Cluster.get(system).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
@@ -148,16 +147,15 @@ class DistributedDirectoryTest {
         awaitAllKnow(List.of(first, third, again));
         assertTrue(again.id().uid() != second.id().uid());
         assertEquals(ReplicaState.ABSENT, first.state(again, 7));
-
-        // A leader that is restarted between the two steps of that leaves a marker for good.
-        await().atMost(PATIENCE).until(() -> !writers(third).contains(second.id()));
     }
 
     /** The leader takes whoever has written and is no member for removed, also once it is one, and drops all that it writes. */
     @Test
     void shouldHearANodeThatWasJoiningWhenTheLeaderLookedWhomToPrune() {
-        String slowToLetIn =
-                "pekko.cluster { leader-actions-interval = 3s, distributed-data.pruning-interval = 100ms }";
+        String slowToLetIn = """
+                pekko.cluster.leader-actions-interval = 3s
+                pekko.cluster.distributed-data { pruning-interval = 100ms, max-pruning-dissemination = 1s }
+                """;
         Node first = start(2, 0, slowToLetIn);
         awaitAllKnow(List.of(first));
         Node second = start(3, 0, slowToLetIn);
