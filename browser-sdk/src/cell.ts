@@ -157,7 +157,7 @@ export function restamp(
 }
 
 function restampValue(cell: ValueCell, stamp: Stamp, changeMs: (ms: number) => number): ValueCell {
-  return valueCell(stamp, cell.value, movedLife(cell.life, stamp.ms - cell.ms, changeMs));
+  return valueCell(stamp, cell.value, movedLife(cell.life, cell, stamp, changeMs));
 }
 
 function restampBase(
@@ -166,14 +166,15 @@ function restampBase(
   changeMs: (ms: number) => number,
 ): Base {
   const stamp = change(base.stamp);
-  return { ...base, stamp, life: movedLife(base.life, stamp.ms - base.stamp.ms, changeMs) };
+  return { ...base, stamp, life: movedLife(base.life, base.stamp, stamp, changeMs) };
 }
 
-function movedLife(life: Life, byMs: number, changeMs: (ms: number) => number): Life {
+function movedLife(life: Life, from: Stamp, to: Stamp, changeMs: (ms: number) => number): Life {
   if (life === FOREVER) return life;
   const { expiresMs, idleMs, touchedMs } = life;
   return {
-    expiresMs: expiresMs && Math.min(MS_MAX, Math.max(1, expiresMs + byMs)),
+    // An end before its stamp was taken over by an update: moved back, it would remove the entry.
+    expiresMs: expiresMs > from.ms ? Math.min(MS_MAX, expiresMs + to.ms - from.ms) : expiresMs,
     idleMs,
     touchedMs: idleMs && changeMs(touchedMs),
   };

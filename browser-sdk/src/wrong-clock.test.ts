@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import { blockOf } from './block-codec.ts';
-import { lifeOf } from './cell.ts';
+import { lifeOf, restamp } from './cell.ts';
 import { FOREVER } from './life.ts';
 import { MemoryStore } from './memory-store.ts';
 import { partitionOf } from './partition.ts';
@@ -205,4 +205,15 @@ it('updates what it shows, though it has seen a stamp from behind the end of its
   await until('it is there', () => map.size === 1);
   await map.update('k', { n: 2 }).server;
   expect(map.get('k')).toEqual({ n: 2 });
+});
+
+it('keeps the end of a life that an update has taken over under a stamp from behind it', () => {
+  const stamp = { ms: 2 * HOUR, counter: 0, writer: 'w' };
+  const updated = valueCell(stamp, { n: 2 }, { ...FOREVER, expiresMs: HOUR + 600_000 });
+  const corrected = restamp(
+    updated,
+    () => ({ ...stamp, ms: HOUR }),
+    (ms) => ms,
+  );
+  expect(lifeOf(corrected).expiresMs).toBe(HOUR + 600_000);
 });
