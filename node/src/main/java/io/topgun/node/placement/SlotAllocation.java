@@ -92,7 +92,27 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
                 return Futures.successful(region);
             }
         }
+        startDormant(slot.partition(), current, now);
         return noHome(); // rather than beside a sibling, where one disk would hold two of the copies
+    }
+
+    /**
+     * A slot that was being handed off when the coordinator changed keeps its place, and has no shard there. The keeper cannot see it, and
+     * may ask for another number, of which it is in the way.
+     */
+    private void startDormant(int partition, Map<ActorRef, IndexedSeq<String>> current, ClusterView now) {
+        Set<String> without = now.nodes().stream()
+                .filter(node ->
+                        !node.isLeaving() && !node.replicas().of(partition).isRunning())
+                .map(node -> node.id().address())
+                .collect(Collectors.toSet());
+        current.forEach((region, ids) -> {
+            if (without.contains(node(region))) {
+                CollectionConverters.asJava(ids).stream()
+                        .filter(id -> SLOTS.computeIfAbsent(id, Slot::of).partition() == partition)
+                        .forEach(id -> region.tell(new ShardRegion.StartEntity(id), ActorRef.noSender()));
+            }
+        });
     }
 
     private Placement placement(ClusterView now, Room room, Predicate<NodeInfo> takesNone) {

@@ -12,6 +12,8 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.partition.PartitionReplica;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -31,6 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Leave;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,5 +198,27 @@ class SlotAllocationTest {
                 .tell(Leave.create(Cluster.get(leaver).selfMember().address()));
         await("it has left", () -> running.getOrDefault(name, Set.of()).isEmpty());
         assertTrue(isEven(), () -> "what it had went to nobody: " + sizes());
+    }
+
+    /** As behind a coordinator that ended amid the hand-off of a slot too many: the keeper has forgotten its number. */
+    @Test
+    @Tag("slow")
+    void shouldStartASlotThatHasAPlaceAndNoShardWhenItIsInTheWayOfAnother() {
+        start();
+        await("one node has a replica of each", this::isEven);
+        start();
+        await("two nodes have two of each", this::isEven);
+        ActorSystem<Void> second = nodes.get(1);
+        Set<Slot> there =
+                running.getOrDefault(Cluster.get(second).selfMember().address().toString(), Set.of());
+        Slot slot = there.iterator().next();
+        second.classicSystem()
+                .actorSelection("/system/sharding/*/" + URLEncoder.encode(slot.id(), StandardCharsets.UTF_8))
+                .tell(PoisonPill.getInstance(), ActorRef.noSender());
+        Awaitility.await().atMost(PATIENCE).until(() -> !there.contains(slot));
+
+        regions.getFirst().start(new Slot(slot.partition(), FACTOR));
+
+        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> there.contains(slot));
     }
 }
