@@ -3,6 +3,8 @@ package io.topgun.node.commands;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +50,9 @@ public final class ClusterCommand {
     }
 
     private int run() throws IOException, InterruptedException {
+        for (int node = 1; node <= options.nodes(); node++) {
+            refuseIfTaken(ClusterOptions.host(node), options.clusterPort());
+        }
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         for (int node = 1; node <= options.nodes(); node++) {
             start(node);
@@ -62,6 +67,18 @@ public final class ClusterCommand {
                 }
                 Thread.sleep(EVERY);
             }
+        }
+    }
+
+    /** Else the other nodes would join whoever is there, as one that runs as a service: their data would merge for good. */
+    private static void refuseIfTaken(String host, int port) throws IOException {
+        try {
+            new ServerSocket(port, 1, InetAddress.getByName(host)).close();
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot use " + host + ":" + port + " for the cluster: " + e.getMessage()
+                            + ". Choose another port with --cluster-port, or make that address.",
+                    e);
         }
     }
 
