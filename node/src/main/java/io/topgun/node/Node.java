@@ -21,6 +21,7 @@ import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Room;
 import io.topgun.node.cluster.Roster;
 import io.topgun.node.cluster.Seeds;
+import io.topgun.node.files.WholeFile;
 import io.topgun.node.gateway.Answers;
 import io.topgun.node.gateway.Draining;
 import io.topgun.node.gateway.EntryReads;
@@ -126,6 +127,7 @@ final class Node {
         system = ActorSystem.create(Behaviors.empty(), settings.cluster().name(), config);
         vitals = Vitals.of(system);
         store = RocksPersistence.get(system);
+        WholeFile.makeDirectory(settings.dataDir()); // the store may be elsewhere
         storeDir = Path.of(settings.config().getString(RocksPersistence.CONFIG + ".dir"));
         logEnds = StoredPartitions.ends(store);
         incarnations = StoredPartitions.begin(store, logEnds, storeDir.resolve("incarnations"));

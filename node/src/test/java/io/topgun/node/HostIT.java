@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +42,16 @@ class HostIT {
         try (NodeProcess command = inShell("export LC_ALL=C; other=$(printf '\\303\\244'); " + script)) {
             assertEquals(2, command.exitCode(60));
             assertTrue(command.output().contains("LC_ALL=C.UTF-8"), command.output());
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldMakeItsDataDirectoryThoughTheStoreIsElsewhere() throws Exception {
+        String elsewhere = "topgun.persistence.rocksdb.dir = \"" + dir.resolve("ssd") + "\"";
+        try (NodeProcess node = NodeProcess.start(dir.resolve("data"), elsewhere)) {
+            node.port();
+            assertTrue(Files.exists(dir.resolve("data/cluster-port")), node.output());
         }
     }
 

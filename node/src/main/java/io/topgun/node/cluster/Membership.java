@@ -66,6 +66,12 @@ public final class Membership {
     public void join(ClusterSettings settings, Seeds seeds, DistributedDirectory directory, boolean isEmpty) {
         boolean mayBeMissed = isEmpty && settings.port() != 0;
         Set<String> known = new HashSet<>(lastSeen(seeds).had().keySet()); // who are not asked where it has given way
+        int lastSize = seeds.kept().had().size();
+        if (known.isEmpty() && lastSize > settings.replicas()) {
+            LOG.warn(
+                    "This node had another address when it was one of {}. If it begins a cluster now, the partitions that it lacks begin empty",
+                    lastSize);
+        }
         Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed)
                 .forEach(asked -> known.add(asked.toString()));
         Vitals.of(system).start(Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands");

@@ -1,6 +1,7 @@
 package io.topgun.node.files;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,21 @@ public final class WholeFile {
         sync(draft); // else a power failure could leave the new name with nothing behind it
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(file.toAbsolutePath().resolveSibling("."));
+    }
+
+    /**
+     * Makes a directory for such files if it is missing.
+     *
+     * @throws UncheckedIOException if that fails
+     */
+    public static void makeDirectory(Path dir) {
+        try {
+            if (!Files.isDirectory(dir)) {
+                sync(Files.createDirectories(dir).toAbsolutePath().resolveSibling("."));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot make the directory " + dir + ": " + e, e);
+        }
     }
 
     /** Waits until the disk has what a file holds, or the names in a directory. */
