@@ -124,7 +124,7 @@ export function isSameView(before: Cell, after: Cell): boolean {
 
 /**
  * The same delta with its stamps put through `change`, and its removals and touches through `changeMs`.
- * An expiry keeps its distance to its stamp.
+ * An expiry that is later than its stamp keeps its distance to it.
  */
 export function restamp(
   cell: Cell,

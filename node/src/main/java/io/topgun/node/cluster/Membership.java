@@ -67,9 +67,9 @@ public final class Membership {
         boolean mayBeMissed = isEmpty && settings.port() != 0;
         Set<String> known = new HashSet<>(lastSeen(seeds).had().keySet()); // who are not asked where it has given way
         int lastSize = seeds.kept().had().size();
-        if (known.isEmpty() && lastSize > settings.replicas()) {
+        if (known.isEmpty() && lastSize > Math.max(settings.replicas(), settings.initialSize())) {
             LOG.warn(
-                    "This node had another address when it was one of {}. If it begins a cluster now, the partitions that it lacks begin empty",
+                    "This node had another address when it was one of {}. If it begins a cluster now, the partitions that it lacks begin empty: see topgun.cluster.initial-size",
                     lastSize);
         }
         Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed)

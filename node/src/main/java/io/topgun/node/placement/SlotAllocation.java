@@ -42,6 +42,8 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     private final Demand demand;
     /** Where the slots that were taken from a node are to go. */
     private final Map<Slot, String> planned = new HashMap<>();
+    /** The slots that were being handed off at the last look. */
+    private Set<Slot> underWay = Set.of();
 
     /**
      * A strategy.
@@ -109,8 +111,9 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         current.forEach((region, ids) -> {
             if (without.contains(node(region))) {
                 CollectionConverters.asJava(ids).stream()
-                        .filter(id -> SLOTS.computeIfAbsent(id, Slot::of).partition() == partition)
-                        .forEach(id -> region.tell(new ShardRegion.StartEntity(id), ActorRef.noSender()));
+                        .map(id -> SLOTS.computeIfAbsent(id, Slot::of))
+                        .filter(slot -> slot.partition() == partition && !underWay.contains(slot))
+                        .forEach(slot -> region.tell(new ShardRegion.StartEntity(slot.id()), ActorRef.noSender()));
             }
         });
     }
@@ -171,6 +174,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
             going = moves.keySet();
         }
         moving.addAll(going);
+        underWay = moving;
         stripe.holds(afterwards(held, moving));
         announce(moving, held, untold);
         return going;

@@ -317,4 +317,22 @@ class RebalanceTest {
         allocate(slot);
         fourth.expectMessage(new ShardRegion.StartEntity(slot));
     }
+
+    @Test
+    void shouldStartASlotThatIsInTheWayAndDoesNotRunUnlessItIsHandedOff() {
+        demand = (partition, now, isAsked) -> true;
+        String dormant = new Slot(5, 3).id();
+        String homeless = new Slot(5, 4).id();
+        int stripe = stripe(dormant);
+        homes.getOrDefault(Adapter.toClassic(fourth.ref()), Set.of()).add(dormant);
+        inProgress.add(dormant);
+        rebalance();
+        strategies.get(stripe).allocateShard(REGIONS.system.deadLetters(), homeless, current(stripe));
+        fourth.expectNoMessage();
+
+        inProgress.clear(); // as the next coordinator sees it
+        rebalance();
+        strategies.get(stripe).allocateShard(REGIONS.system.deadLetters(), homeless, current(stripe));
+        fourth.expectMessage(new ShardRegion.StartEntity(dormant));
+    }
 }
