@@ -138,8 +138,7 @@ final class DirectoryKeeper extends AbstractBehavior<DirectoryKeeper.Command> {
         members.remember();
         publish.accept(members);
         Told self = members.self();
-        // A leader that finds the write of one who is only joining takes it for removed, and later drops all that it
-        // tells.
+        // A leader takes a writer that is only joining for removed, and later drops all that it tells.
         if (members.isMember() && !self.equals(toldAll) && !isSpreading) {
             toldAll = self;
             update(map -> map.put(writer, self.info().id().toString(), self));
