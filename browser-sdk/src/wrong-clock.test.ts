@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
-import { blockOf } from './block-codec.ts';
 import { lifeOf, restamp } from './cell.ts';
 import { FOREVER } from './life.ts';
 import { MemoryStore } from './memory-store.ts';
-import { partitionOf } from './partition.ts';
 import { valueCell } from './value-cell.ts';
 
 const HOUR = 3_600_000;
@@ -187,21 +185,18 @@ it('then keeps the time as it is, though the page has seen old entries only', as
   const map = client.getMap('old');
   await map.synced;
   const cell = valueCell({ ms: 3, counter: 0, writer: 'w' }, 1, FOREVER);
-  const block = blockOf([{ map: 'old', key: 'k', cell }]);
-  peer.send({ type: 'DELTA', partition: partitionOf('k'), ref: 0, seq: 7, block });
+  peer.change(7, { map: 'old', key: 'k', cell });
   await until('it is there', () => map.size === 1);
   await client.close();
   expect(Math.abs((await storage.open()) - Date.now())).toBeLessThan(60_000);
 });
 
 it('updates what it shows, though it has seen a stamp from behind the end of its life', async () => {
-  const client = connect();
-  const map = client.getMap<{ n: number }>('numbers');
-  await live(client);
+  const map = connect().getMap<{ n: number }>('numbers');
+  await map.synced;
   const stamp = { ms: Date.now() + 50_000, counter: 0, writer: 'ahead' };
   const cell = valueCell(stamp, { n: 1 }, { ...FOREVER, expiresMs: Date.now() + 40_000 });
-  const block = blockOf([{ map: 'numbers', key: 'k', cell }]);
-  peer.send({ type: 'DELTA', partition: partitionOf('k'), ref: 0, seq: 7, block });
+  peer.change(7, { map: 'numbers', key: 'k', cell });
   await until('it is there', () => map.size === 1);
   await map.update('k', { n: 2 }).server;
   expect(map.get('k')).toEqual({ n: 2 });
