@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -28,8 +29,8 @@ import org.apache.ratis.util.ProtoUtils;
 /**
  * What a server of Ratis answers to the others, put right where that is not as Raft has it.
  *
- * <p>Votes, entries and snapshots are taken one request at a time. While entries are on their way to its log Ratis would vote for one that
- * lacks them, and acknowledge others from the same index on without writing those; and two snapshots would write the same file.
+ * <p>Requests are taken one at a time. While entries are on their way to its log Ratis would vote for one that lacks them, or stand
+ * without them, and acknowledge others from the same index on without writing those; and two snapshots would write the same file.
  */
 final class RaftAnswers {
     /** Each takes a thread, and a leader asks again and again while the disk here hangs. */
@@ -66,8 +67,7 @@ final class RaftAnswers {
                 case SNAPSHOT ->
                     install(InstallSnapshotRequestProto.parseFrom(request)).toByteArray();
                 case ELECTION ->
-                    server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(request))
-                            .toByteArray();
+                    stand(StartLeaderElectionRequestProto.parseFrom(request)).toByteArray();
             };
         } finally {
             answering.release();
@@ -77,6 +77,11 @@ final class RaftAnswers {
     /** Whether a question is being answered, which may write files. */
     boolean isBusy() {
         return answering.availablePermits() < ANSWERING_MAX;
+    }
+
+    private synchronized StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request)
+            throws IOException {
+        return server.startLeaderElection(request);
     }
 
     private synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {

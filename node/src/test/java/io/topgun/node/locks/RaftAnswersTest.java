@@ -26,6 +26,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
@@ -181,9 +182,37 @@ class RaftAnswersTest extends RaftServers {
         }
     }
 
-    /** It stands itself, and Ratis writes no entry until that election is over. */
     @Test
     void shouldNotVoteForOneThatLacksAnEntryWhenItIsAboutToAcknowledgeThat() throws Exception {
+        byte[] candidacy = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(from(3))
+                .setCandidateTerm(2)
+                .build()
+                .toByteArray();
+
+        byte[] vote = whileAnEntryIsOnItsWay(() -> server(1).answer(RaftPost.Kind.VOTE, candidacy));
+
+        assertFalse(RequestVoteReplyProto.parseFrom(vote).getServerReply().getSuccess());
+    }
+
+    /** It might be elected without the entry, which would then replace its own first one. */
+    @Test
+    void shouldNotStandAsASuccessorBeforeItHasTheEntryThatItIsAboutToAcknowledge() throws Exception {
+        byte[] word = StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(from(2))
+                .build()
+                .toByteArray();
+
+        long entries = whileAnEntryIsOnItsWay(() -> {
+            server(1).answer(RaftPost.Kind.ELECTION, word);
+            return division(1).getRaftLog().getNextIndex();
+        });
+
+        assertEquals(1, entries);
+    }
+
+    /** The first server stands itself, and Ratis writes no entry until that election is over. */
+    private <T> T whileAnEntryIsOnItsWay(Callable<T> question) throws Exception {
         CompletableFuture<Void> stands = new CompletableFuture<>();
         CompletableFuture<Void> isOver = new CompletableFuture<>();
         way = (there, kind, request) -> {
@@ -195,22 +224,17 @@ class RaftAnswersTest extends RaftServers {
         start(2);
         start(1);
         Callable<byte[]> append = append(0, 1);
-        byte[] candidacy = RequestVoteRequestProto.newBuilder()
-                .setServerRequest(from(3))
-                .setCandidateTerm(2)
-                .build()
-                .toByteArray();
         stands.get(30, TimeUnit.SECONDS);
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<byte[]> appended = thread.submit(append);
             await().atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> division(1).getInfo().getCurrentTerm() == 1);
-            byte[] vote = server(1).answer(RaftPost.Kind.VOTE, candidacy);
+            T answer = question.call();
             isOver.complete(null);
 
             assertEquals(0, AppendEntriesReplyProto.parseFrom(appended.get()).getMatchIndex());
-            assertFalse(RequestVoteReplyProto.parseFrom(vote).getServerReply().getSuccess());
+            return answer;
         }
     }
 
