@@ -248,8 +248,9 @@ final class Group {
     }
 
     private void adjust(Raft here) throws IOException {
-        if (here.isStuck()) {
-            LOG.warn("Others are to decide about locks: the disk does not answer in time");
+        Optional<String> hindrance = here.hindrance();
+        if (hindrance.isPresent()) {
+            LOG.warn("Others are to decide about locks: {}", hindrance.get());
             giveWay(here);
         }
         if (!here.isLeader() || !here.standing().hasDecided()) {
@@ -262,7 +263,7 @@ final class Group {
                 .filter(node -> voters.contains(node.storeId()) || present.contains(node.storeId()))
                 .toList();
         Optional<Set<Long>> wanted = Voters.next(voters, new ClusterView(view.self(), nodes));
-        if (wanted.isEmpty() || System.nanoTime() - noChangeBeforeNanos < 0) {
+        if (wanted.isEmpty() || !Voters.mayChange(voters, present) || System.nanoTime() - noChangeBeforeNanos < 0) {
             return;
         }
         Optional<Long> next = Voters.step(voters, wanted.get(), storeId, view);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -54,12 +55,20 @@ final class Raft implements AutoCloseable {
     private final ClientId client = ClientId.randomId();
     private final TimeDuration changeWithin;
     private final RaftAnswers answers;
+    private final Appenders appenders;
     private final Unflushed unflushed = new Unflushed();
     private volatile boolean isToBeginAgain;
 
-    private Raft(RaftServer server, Standing group, LockMachine machine, RaftMemory memory, TimeDuration changeWithin) {
+    private Raft(
+            RaftServer server,
+            Standing group,
+            LockMachine machine,
+            RaftMemory memory,
+            Appenders appenders,
+            TimeDuration changeWithin) {
         this.server = server;
         this.answers = new RaftAnswers(server, memory, machine);
+        this.appenders = appenders;
         this.group = group;
         this.machine = machine;
         this.changeWithin = changeWithin;
@@ -82,15 +91,16 @@ final class Raft implements AutoCloseable {
         // Others learn from those who vote who does. So does a founder whose log may no longer tell of each change.
         boolean isFounding = group.founders().contains(storeId) && !memory.hasSnapshot();
         List<RaftPeer> voters = isFounding ? peers(group.founders()) : List.of();
+        Appenders appenders = new Appenders();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(peerId(storeId))
                 .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(group.id()), voters))
                 .setOption(memory.isNew() ? RaftStorage.StartupOption.FORMAT : RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setProperties(pace.properties(own))
-                .setParameters(RaftPost.with(guarded(peers, machine, memory)))
+                .setParameters(RaftPost.with(guarded(peers, machine, memory), appenders))
                 .build();
-        Raft raft = new Raft(server, group, machine, memory, pace.election(10));
+        Raft raft = new Raft(server, group, machine, memory, appenders, pace.election(10));
         try {
             server.start();
             RaftLog log = raft.division().getRaftLog();
@@ -293,11 +303,20 @@ final class Raft implements AutoCloseable {
         }
     }
 
+    /** Why another one should lead, if this node does; to be asked about once a second. */
+    Optional<String> hindrance() throws IOException {
+        if (isStuck()) {
+            return Optional.of("the disk does not answer in time");
+        }
+        boolean isUnheard = isLeader() && appenders.hasEnded(voters()) && isLeader();
+        return isUnheard ? Optional.of("it sends nothing to a voter any more") : Optional.empty();
+    }
+
     /**
-     * Whether this node leads, its log does not get to the disk, and others could do without it; to be asked about once a second. Ratis decides
-     * nothing that its leader has not flushed, and the heartbeats go on.
+     * Whether this node leads, its log does not get to the disk, and others could do without it. Ratis decides nothing that its leader has not
+     * flushed, and the heartbeats go on.
      */
-    boolean isStuck() throws IOException {
+    private boolean isStuck() throws IOException {
         long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         RaftLog log = division().getRaftLog();
         boolean isElected = division().getInfo().isLeader(); // not ready while its first entry waits

@@ -25,6 +25,9 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,9 +62,11 @@ public final class RaftPost implements RpcType {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPost.class);
 
     private static final String PEERS = "topgun.peers";
+    private static final String APPENDERS = "topgun.appenders";
 
-    static Parameters with(Peers peers) {
+    static Parameters with(Peers peers, Appenders appenders) {
         Parameters parameters = new Parameters();
+        parameters.put(APPENDERS, appenders, Appenders.class);
         parameters.put(PEERS, peers, Peers.class);
         return parameters;
     }
@@ -112,7 +117,13 @@ public final class RaftPost implements RpcType {
     @Override
     public ServerFactory newFactory(Parameters parameters) {
         Peers peers = parameters.getNonNull(PEERS, Peers.class);
+        Appenders appenders = parameters.getNonNull(APPENDERS, Appenders.class);
         return new ServerFactory() {
+            @Override
+            public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+                return appenders.make(server, state, follower);
+            }
+
             @Override
             public RaftServerRpc newRaftServerRpc(RaftServer server) {
                 return new Rpc(server, peers);

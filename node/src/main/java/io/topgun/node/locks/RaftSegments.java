@@ -66,7 +66,7 @@ final class RaftSegments {
         for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
             WholeFile.syncAnew(found.getPath()); // Ratis takes all that it finds for synced, and acknowledges it
         }
-        int keptFrom = behindLastGap(segments, snapshotIndex);
+        int keptFrom = firstNeeded(segments, snapshotIndex);
         for (Segment replaced : segments.subList(0, keptFrom)) {
             Files.delete(replaced.file());
         }
@@ -103,15 +103,16 @@ final class RaftSegments {
         }
     }
 
-    /** Where the log goes on behind a snapshot that was sent in place of the files before; 0 if it is of one piece. */
-    private static int behindLastGap(List<Segment> segments, long snapshotIndex) {
-        int behind = 0;
-        for (int i = 1; i < segments.size() && segments.get(i - 1).last() <= snapshotIndex; i++) {
-            if (segments.get(i - 1).last() + 1 < segments.get(i).first()) {
-                behind = i;
-            }
+    /**
+     * The first that a snapshot has not replaced, or the last. Those before may have a gap behind them, or name voters that nobody agreed on,
+     * whom Ratis would take for the latest.
+     */
+    private static int firstNeeded(List<Segment> segments, long snapshotIndex) {
+        int first = 0;
+        while (first < segments.size() - 1 && segments.get(first).last() <= snapshotIndex) {
+            first++;
         }
-        return behind;
+        return first;
     }
 
     private static List<Segment> read(RaftStorage storage) throws IOException {

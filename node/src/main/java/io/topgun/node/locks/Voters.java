@@ -40,6 +40,14 @@ final class Voters {
     }
 
     /**
+     * Whether a majority has answered. A leader may outlast its own, and a change counts from when it is in the log: one that nobody agrees on
+     * would have locks wait for the voter that it keeps, though another one is back.
+     */
+    static boolean mayChange(Set<Long> voters, Set<Long> present) {
+        return spare((int) voters.stream().filter(present::contains).count(), voters.size()) >= 0;
+    }
+
+    /**
      * The first who should come or go on the way from one set of voters to another; nobody if only the leader is left to go. One at a time: so
      * a majority of those from before knows of each change, whoever is lost meanwhile. First those who are gone: to agree on anything, a
      * majority has to be there. Of the rest first those with a fault: one whose store has failed may not agree to the going of another, and

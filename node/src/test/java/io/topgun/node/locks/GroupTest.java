@@ -20,13 +20,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several nodes that decide about locks, in one actor system. */
 class GroupTest {
@@ -43,6 +51,8 @@ class GroupTest {
         private final NodeId id;
         private final Group group;
         private volatile boolean isLeaving;
+        /** Whether the cluster has given it up. */
+        private volatile boolean isLost;
         /** What Raft asks it waits for this. */
         private volatile CompletableFuture<Void> awake = CompletableFuture.completedFuture(null);
 
@@ -50,17 +60,26 @@ class GroupTest {
         /** Whether a leader has told it to stand. */
         private volatile boolean wasNamed;
 
+        /** Whether it answers the next entries with an index from before them. */
+        private final AtomicBoolean garbles = new AtomicBoolean();
+
         Member(long store) {
             String name = "node" + store;
             id = new NodeId(kit.system().address() + "/user/" + name, store);
             Directory directory = new GivenDirectory(
-                    () -> new ClusterView(id, members.stream().map(Member::info).toList()));
+                    () -> new ClusterView(id, present().map(Member::info).toList()));
             group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory));
             kit.spawn(nodeWith(Behaviors.receiveMessage(this::receive)), name);
         }
 
-        private Behavior<ClusterMessage> receive(ClusterMessage message) {
-            if (message instanceof RaftPost.Question question) {
+        private Behavior<ClusterMessage> receive(ClusterMessage message) throws IOException {
+            if (message instanceof RaftPost.Question question && hasEntries(question) && garbles.getAndSet(false)) {
+                AppendEntriesReplyProto reply = AppendEntriesReplyProto.newBuilder()
+                        .setResult(AppendResult.SUCCESS)
+                        .setNextIndex(-1)
+                        .build();
+                question.replyTo().tell(new RaftPost.Reply(reply.toByteArray()));
+            } else if (message instanceof RaftPost.Question question) {
                 wasAsked = true;
                 if (question.kind() == RaftPost.Kind.ELECTION) {
                     wasNamed = true;
@@ -77,14 +96,23 @@ class GroupTest {
         }
 
         LockAnswer ask() {
+            return send().receiveMessage(WITHIN);
+        }
+
+        TestProbe<LockAnswer> send() {
             TestProbe<LockAnswer> answers = kit.createTestProbe();
             group.receive(new LockPost.Ask(new LockRequest.Acquire("a", "me", 300_000, false), 0, answers.ref()));
-            return answers.receiveMessage(WITHIN);
+            return answers;
         }
 
         CompletableFuture<Boolean> retire() {
             return group.retire(WITHIN.toMillis()).toCompletableFuture();
         }
+    }
+
+    private static boolean hasEntries(RaftPost.Question question) throws IOException {
+        return question.kind() == RaftPost.Kind.APPEND
+                && AppendEntriesRequestProto.parseFrom(question.request()).getEntriesCount() > 0;
     }
 
     /** An actor whose path does for the address of a node. */
@@ -120,9 +148,13 @@ class GroupTest {
     }
 
     private Optional<Member> leader() {
-        return members.stream()
+        return present()
                 .filter(member -> member.ask() instanceof LockAnswer.Held)
                 .findFirst();
+    }
+
+    private Stream<Member> present() {
+        return members.stream().filter(member -> !member.isLost);
     }
 
     /** Ratis refuses that amid a change, and this one begins just because the leader leaves. */
@@ -162,6 +194,46 @@ class GroupTest {
         assertTrue(leader.retire().join());
 
         assertInstanceOf(LockAnswer.Elsewhere.class, leader.ask());
+    }
+
+    /** A leader that is asked for locks does not notice that it has no majority, and a change counts from when it is in its log. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldGiveLocksWhenEitherOfTwoLostVotersIsBack(int back) {
+        Member leader = leaderOf(3);
+        List<Member> lost = members.stream().filter(one -> !one.equals(leader)).toList();
+        for (Member one : lost) {
+            one.awake = new CompletableFuture<>();
+            one.isLost = true;
+        }
+        for (int i = 0; i < 10; i++) {
+            leader.send();
+            leader.group.watch();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100)); // for what must not happen
+        }
+
+        lost.get(back).isLost = false;
+        lost.get(back).awake.complete(null);
+
+        awaitLeader();
+    }
+
+    /** An answer that Ratis cannot make sense of ends its appender, as does a log that is purged under it. */
+    @Test
+    void shouldHaveAllVotersHearALeaderWhenTheAppenderOfOneHasFailed() {
+        Member leader = leaderOf(3);
+        Member follower =
+                members.stream().filter(one -> !one.equals(leader)).findFirst().orElseThrow();
+        follower.garbles.set(true);
+        await().atMost(WITHIN).until(() -> leader().isPresent() && !follower.garbles.get());
+        Raft raft = follower.group.raft().orElseThrow();
+        long knownIndex = raft.machine().getLastAppliedTermIndex().getIndex();
+
+        await().atMost(WITHIN).until(() -> {
+            members.forEach(member -> member.group.watch());
+            leader().ifPresent(Member::ask);
+            return raft.machine().getLastAppliedTermIndex().getIndex() > knownIndex + 2;
+        });
     }
 
     @Test

@@ -2,12 +2,14 @@ package io.topgun.node.locks;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -70,7 +73,7 @@ class RaftTest extends RaftServers {
         mute.clear();
 
         await().atMost(PATIENCE).until(() -> {
-            if (server(1).isStuck()) {
+            if (server(1).hindrance().isPresent()) {
                 server(1).stepDown();
             }
             return leaderNow().isPresent();
@@ -220,6 +223,45 @@ class RaftTest extends RaftServers {
         start(away);
         lead(away);
         assertInstanceOf(LockAnswer.Held.class, ask(request));
+    }
+
+    /** Ratis takes the voters from all files of the log, also from those that it then drops for a snapshot. */
+    @Test
+    void shouldNotGoBackToVotersThatNobodyHeardOf() throws Exception {
+        startAll();
+        acquire("a", "ada");
+        Raft alone = leader();
+        long first = storeOf(alone);
+        mute.add(first);
+        deaf.add(first);
+        for (int i = 0; i < 12 * SNAPSHOT_EVERY; i++) {
+            var unused = alone.submit(new LockRequest.Acquire("b", "ada", 300_000, false));
+            if (i == 10) {
+                Thread.ofPlatform().start(() -> assertDoesNotThrow(() -> alone.change(Set.of(first, first % 3 + 1))));
+                await().pollInterval(Duration.ofMillis(1))
+                        .until(() -> alone.voters().size() == 2);
+            }
+        }
+        askOften(leaderBut(alone));
+        // As if it were killed: having applied more it would take a snapshot as it ends, and drop those files.
+        way = (there, kind, request) -> there.answer(
+                kind, there.equals(alone) && kind == RaftPost.Kind.APPEND ? withoutCommit(request) : request);
+        mute.clear();
+        deaf.clear();
+        await().atMost(PATIENCE).until(alone::isToBeginAgain);
+        stop(first);
+        deaf.add(first);
+
+        start(first);
+
+        assertEquals(voters, server(first).voters());
+    }
+
+    private static byte[] withoutCommit(byte[] append) throws IOException {
+        return AppendEntriesRequestProto.parseFrom(append).toBuilder()
+                .setLeaderCommit(-1)
+                .build()
+                .toByteArray();
     }
 
     @Test
