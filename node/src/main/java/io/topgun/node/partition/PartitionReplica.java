@@ -140,8 +140,8 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
 
     /** A replica of a partition, which restarts with back-off when its journal fails. */
     public static Behavior<Command> create(int partition, ReplicaSettings settings, ReplicaPorts ports) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new PartitionReplica(context, timers, partition, settings, ports)));
+        return FirstFailure.around(Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new PartitionReplica(context, timers, partition, settings, ports))));
     }
 
     private PartitionReplica(

@@ -30,7 +30,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -60,6 +60,8 @@ class JournalFailureTest {
     private static final int PARTITION = 7;
     private static final String PLUGIN = "faulty-journal";
     private static final Duration WAIT = Duration.ofSeconds(20);
+    private static final Cell LARGE = ValueCell.set(
+            Stamp.of(5, 0, "w"), new CborWriter().text("x".repeat(60_000)).toByteArray(), Life.FOREVER);
 
     private final List<Change> published = Collections.synchronizedList(new ArrayList<>());
     private final List<Change> publishedTooEarly = Collections.synchronizedList(new ArrayList<>());
@@ -149,9 +151,13 @@ class JournalFailureTest {
     }
 
     private List<ErrorCode> write(String key, Cell delta) {
+        return write(List.of(new Op(1, "m", key, delta)));
+    }
+
+    private List<ErrorCode> write(List<Op> ops) {
         CompletableFuture<List<Rejection>> done = new CompletableFuture<>();
         Submission submission = new Submission(1, Level.PERSISTED, all -> done.complete(all.rejections()));
-        live().inbox().submit(new Apply(List.of(new Op(1, "m", key, delta)), Long.MAX_VALUE, submission));
+        live().inbox().submit(new Apply(ops, Long.MAX_VALUE, submission));
         return done.orTimeout(WAIT.toSeconds(), TimeUnit.SECONDS).join().stream()
                 .map(Rejection::code)
                 .toList();
@@ -159,6 +165,10 @@ class JournalFailureTest {
 
     private ReadReply.Chunk read() {
         live();
+        return readAtOnce();
+    }
+
+    private ReadReply.Chunk readAtOnce() {
         return (ReadReply.Chunk) AskPattern.<PartitionReplica.Command, ReadReply>ask(
                         replica,
                         replyTo -> new PartitionReplica.Read(0, Set.of("m"), Cursor.START, 1 << 20, replyTo),
@@ -173,9 +183,7 @@ class JournalFailureTest {
     }
 
     private static Set<String> keys(List<Entry> entries) {
-        Set<String> keys = new HashSet<>();
-        entries.forEach(entry -> keys.add(entry.key()));
-        return keys;
+        return Set.copyOf(entries.stream().map(Entry::key).toList());
     }
 
     private long journalSeq() {
@@ -225,10 +233,8 @@ class JournalFailureTest {
     }
 
     private void writeLarge(int from, int to) {
-        Cell large = ValueCell.set(
-                Stamp.of(5, 0, "w"), new CborWriter().text("x".repeat(60_000)).toByteArray(), Life.FOREVER);
         for (int i = from; i < to; i++) {
-            assertEquals(List.of(), write("k" + i, large));
+            assertEquals(List.of(), write("k" + i, LARGE));
         }
     }
 
@@ -248,6 +254,16 @@ class JournalFailureTest {
         start();
         assertEquals(Set.of("k", "l"), keys(read().entries()));
         assertEquals(2, read().next().seq());
+    }
+
+    /** The journal tells of each event, and a change has a MiB at most. */
+    @Test
+    void shouldAnswerWhatWaitedForARestartWhenAWriteOfManyEventsHasFailed() {
+        failNextWrite(FaultyJournal.Fault.REFUSED);
+        write(IntStream.range(0, 600)
+                .mapToObj(i -> new Op(i, "m", "k" + i, LARGE))
+                .toList());
+        assertEquals(List.of(), readAtOnce().entries());
     }
 
     @Test
