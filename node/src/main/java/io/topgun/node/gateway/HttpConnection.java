@@ -141,9 +141,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    /** What a socket takes counts as movement, not what it is given. */
+    /** A write counts as movement once the socket has taken all of it. */
     private static IdleStateHandler idleAfter(Duration nothingRead, Duration nothingMoved) {
-        return new IdleStateHandler(true, nothingRead.toMillis(), 0, nothingMoved.toMillis(), TimeUnit.MILLISECONDS);
+        return new IdleStateHandler(nothingRead.toMillis(), 0, nothingMoved.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
