@@ -101,7 +101,7 @@ final class Connection implements WireClient.Listener {
 
     private void prepare(WireClient opened) {
         if (state == State.OVER) {
-            opened.abort(); // it reads nothing before it has greeted, so it would not see the end of a close
+            opened.abort();
             return;
         }
         wire = opened;
@@ -119,7 +119,7 @@ final class Connection implements WireClient.Listener {
     private void greet(WireClient opened, Message.Hello hello) {
         state = State.GREETING;
         heartbeat = new Heartbeat(elapsedMs.getAsLong(), withinMs, patienceMs);
-        opened.greet(hello);
+        var unused = opened.enqueue(List.of(hello)); // if it fails, the connection is lost and says so
     }
 
     boolean isLive() {

@@ -1,6 +1,5 @@
 package io.topgun.client;
 
-import io.topgun.protocol.SharedHttp;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;

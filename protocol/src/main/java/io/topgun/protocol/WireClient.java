@@ -1,41 +1,54 @@
 package io.topgun.protocol;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.WebSocket;
-import java.net.http.WebSocketHandshakeException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One connection to a node that sends and receives messages and knows nothing else of the protocol.
- * The next frame is asked for when the listener has returned from the last one, so a slow listener
- * slows the node; {@link #send} waits while {@value #OUTSTANDING_MAX} frames are on their way.
+ * One connection to a node that sends and receives messages and knows nothing else of the protocol. It has a thread that reads and one
+ * that writes. The next frame is read when the listener has returned from the last one, so a slow listener slows the node; {@link #send}
+ * waits while {@value #OUTSTANDING_MAX} frames are on their way.
  */
 public final class WireClient implements AutoCloseable {
     private static final int OUTSTANDING_MAX = 64;
-    private static final int FRAME_BYTES_MAX = 16 << 20;
+    private static final int CLOSED_NORMALLY = 1000;
     private static final int CLOSED_ABNORMALLY = 1006;
+    private static final int MALFORMED = 4400;
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(10);
     private static final int CLOSE_WITHIN_S = 10;
 
-    private static final CompletableFuture<WebSocket> OVER =
-            CompletableFuture.failedFuture(new IOException("The connection is closed"));
+    /** A constant, as a literal takes heap when it is first used. */
+    private static final String ENDED = "The connection has ended";
 
+    /** No virtual ones: what keeps those from running must not cost the connection. */
+    private static final ThreadFactory THREADS = Thread.ofPlatform()
+            .name("topgun-wire-", 0)
+            .daemon()
+            .inheritInheritableThreadLocals(false)
+            .factory();
+
+    private final WebSocket socket;
     private final Listener listener;
     private final Semaphore outstanding = new Semaphore(OUTSTANDING_MAX);
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final CompletableFuture<WebSocket> opening;
-    private CompletableFuture<?> last;
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final CompletableFuture<Void> dropped = new CompletableFuture<>();
+    /** What comes too late for it is run by its caller, and fails at once. */
+    private final ExecutorService writer = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), THREADS, (late, pool) -> late.run());
+
+    /** Nothing may follow a close frame. */
+    private volatile boolean isCloseSent;
 
     /** Takes what arrives, one call at a time. */
     public interface Listener {
@@ -48,170 +61,142 @@ public final class WireClient implements AutoCloseable {
         void onClosed(int code, String reason);
     }
 
-    private static final class Http {
-        static final SharedHttp CLIENT = new SharedHttp();
-    }
-
-    private WireClient(URI uri, Duration within, Listener listener) {
+    private WireClient(WebSocket socket, Listener listener) {
+        this.socket = socket;
         this.listener = listener;
-        opening = Http.CLIENT
-                .get()
-                .newWebSocketBuilder()
-                .subprotocols("topgun.1")
-                .connectTimeout(within)
-                .buildAsync(uri, new Frames());
-        last = opening;
     }
 
-    /** Opens a connection, without waiting for it. It receives nothing before it is greeted. */
+    /** Opens a connection, without waiting for it; fails when the node takes so long for a step of that. */
     public static CompletableFuture<WireClient> open(URI uri, Duration within, Listener listener) {
-        WireClient client = new WireClient(uri, within, listener);
-        return client.opening.thenApply(socket -> client);
+        CompletableFuture<WireClient> opening = new CompletableFuture<>();
+        THREADS.newThread(() -> {
+                    WireClient client;
+                    try {
+                        client = new WireClient(WebSocket.open(uri, "topgun.1", within), listener);
+                    } catch (IOException | RuntimeException | Error e) {
+                        opening.completeExceptionally(e);
+                        return;
+                    }
+                    client.run(opening);
+                })
+                .start();
+        return opening;
     }
 
     /** Opens a connection and greets. */
     public static WireClient connect(URI uri, Message.Hello hello, Listener listener) throws IOException {
-        WireClient client = new WireClient(uri, CONNECT_WITHIN, listener);
+        WireClient client;
         try {
-            client.opening.join();
+            client = open(uri, CONNECT_WITHIN, listener).join();
         } catch (CompletionException e) {
             throw new IOException("no connection to " + uri + ": " + reason(e), e.getCause());
         }
-        client.greet(hello);
+        var unused = client.send(hello); // if it fails, the connection is lost and says so
         return client;
     }
 
-    /** Why a connection could not be opened. Of an answer that refuses it the JDK's exception has no text. */
+    /** Why a connection could not be opened. */
     public static String reason(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof WebSocketHandshakeException refused
-                ? "answered with status " + refused.getResponse().statusCode()
-                : String.valueOf(cause);
+        return cause instanceof Handshake.Refused ? String.valueOf(cause.getMessage()) : String.valueOf(cause);
     }
 
-    /** Sends the first message, and takes what comes from then on. */
-    public void greet(Message.Hello hello) {
-        var unused = send(hello);
-        socket().request(1);
+    private void run(CompletableFuture<WireClient> opening) {
+        try {
+            opening.complete(this);
+            while (!isOver.get()) {
+                listener.onFrame(nextFrame());
+            }
+        } catch (WebSocket.Closing e) {
+            var unused = sendClose(e.code).whenComplete((done, failure) -> drop());
+            end(e.code, String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException | Error e) {
+            drop();
+            end(CLOSED_ABNORMALLY, Objects.requireNonNullElse(e.getMessage(), ENDED));
+        }
     }
 
-    private WebSocket socket() {
-        return opening.join();
+    private List<Message> nextFrame() throws IOException {
+        byte[] frame = socket.read(listener::onPiece, ping -> {
+            var unused = inTurn(WebSocket.frame(WebSocket.PONG, ping, ping.length), false);
+        });
+        try {
+            return MessageCodec.decode(frame, Limits.STATE);
+        } catch (ProtocolException e) {
+            throw new WebSocket.Closing(MALFORMED, String.valueOf(e.getMessage()));
+        }
     }
 
     /** Sends messages as one frame; the future is done when the frame is with the operating system. */
     public CompletableFuture<Void> send(Message... messages) {
-        ByteBuffer frame = frameOf(List.of(messages));
+        byte[] frame = frameOf(List.of(messages));
         outstanding.acquireUninterruptibly();
-        return sendInTurn(frame).whenComplete((done, failure) -> outstanding.release());
+        return inTurn(frame, false).whenComplete((done, failure) -> outstanding.release());
     }
 
     /** Sends messages as one frame without ever waiting: the caller bounds what is on its way. */
     public CompletableFuture<Void> enqueue(List<? extends Message> messages) {
-        return sendInTurn(frameOf(messages));
+        return inTurn(frameOf(messages), false);
     }
 
-    private static ByteBuffer frameOf(List<? extends Message> messages) {
+    private static byte[] frameOf(List<? extends Message> messages) {
         CborWriter out = new CborWriter();
         for (Message message : messages) {
             MessageCodec.encode(message, out);
         }
-        return ByteBuffer.wrap(out.buffer(), 0, out.size());
+        return WebSocket.frame(WebSocket.BINARY, out.buffer(), out.size());
     }
 
-    private CompletableFuture<Void> sendInTurn(ByteBuffer frame) {
-        return inTurn(() -> socket().sendBinary(frame, true));
+    private CompletableFuture<Void> inTurn(byte[] frame, boolean isClose) {
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        writer.execute(() -> {
+            try {
+                write(frame, isClose);
+                sent.complete(null);
+            } catch (IOException e) {
+                sent.completeExceptionally(e); // the reader meets it, too, behind a close frame that may still say why
+            } catch (RuntimeException | Error e) {
+                socket.close(); // no later frame may follow a gap
+                sent.completeExceptionally(e);
+            }
+        });
+        return sent;
     }
 
-    /** The socket takes one frame at a time: each begins when the one before is out. */
-    private synchronized CompletableFuture<Void> inTurn(Supplier<CompletableFuture<WebSocket>> sending) {
-        CompletableFuture<Void> next =
-                last.thenCompose(done -> closed.isDone() ? OVER : sending.get()).thenApply(done -> null);
-        last = next;
-        return next;
+    private void write(byte[] frame, boolean isClose) throws IOException {
+        if (isCloseSent || dropped.isDone()) {
+            throw new IOException(ENDED);
+        }
+        isCloseSent = isClose;
+        socket.write(frame);
     }
 
-    /** Closes when everything before is out; at once if that failed, and after {@value #CLOSE_WITHIN_S} s whatever the node does. */
+    /** Closes when everything before is out and the node has answered; after {@value #CLOSE_WITHIN_S} s whatever the node does. */
     @Override
     public void close() {
-        var unused = inTurn(() -> socket().sendClose(WebSocket.NORMAL_CLOSURE, ""))
-                .exceptionally(failure -> {
-                    socket().abort();
-                    return null;
-                });
-        var unusedTimeout = closed.copy()
-                .orTimeout(CLOSE_WITHIN_S, TimeUnit.SECONDS)
-                .exceptionallyAsync(failure -> {
-                    abort();
-                    return null;
-                });
+        var unused = sendClose(CLOSED_NORMALLY);
+    }
+
+    private CompletableFuture<Void> sendClose(int code) {
+        var unused = dropped.copy().orTimeout(CLOSE_WITHIN_S, TimeUnit.SECONDS).whenComplete((done, late) -> drop());
+        return inTurn(WebSocket.closeFrame(code), true);
     }
 
     /** Drops the connection, as a crash would. */
     public void abort() {
-        socket().abort();
-        closed(CLOSED_ABNORMALLY, "Aborted");
+        drop();
+        end(CLOSED_ABNORMALLY, "Aborted");
     }
 
-    private void closed(int code, String reason) {
-        if (closed.complete(null)) {
+    private void drop() {
+        socket.close();
+        dropped.complete(null);
+        writer.shutdown();
+    }
+
+    private void end(int code, String reason) {
+        if (isOver.compareAndSet(false, true)) {
             listener.onClosed(code, reason);
-        }
-    }
-
-    /** Puts the pieces of a message together and hands out what is in it. */
-    private final class Frames implements WebSocket.Listener {
-        private final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
-
-        @Override
-        public void onOpen(WebSocket socket) {
-            // The first frame is asked for once the greeting is on its way.
-        }
-
-        @Override
-        public @Nullable CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean isLast) {
-            if (pieces.size() + data.remaining() > FRAME_BYTES_MAX) {
-                return fail(socket, 1009, "Frame too large");
-            }
-            byte[] piece = new byte[data.remaining()];
-            data.get(piece);
-            pieces.writeBytes(piece);
-            if (isLast) {
-                List<Message> messages;
-                try {
-                    messages = MessageCodec.decode(pieces.toByteArray(), Limits.STATE);
-                } catch (ProtocolException e) {
-                    return fail(socket, 4400, String.valueOf(e.getMessage()));
-                }
-                pieces.reset();
-                listener.onFrame(messages);
-            } else {
-                listener.onPiece();
-            }
-            socket.request(1);
-            return null;
-        }
-
-        @Override
-        public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean isLast) {
-            return fail(socket, 1003, "Text frame");
-        }
-
-        @Override
-        public @Nullable CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
-            closed(code, reason);
-            return null;
-        }
-
-        @Override
-        public void onError(WebSocket socket, Throwable error) {
-            closed(CLOSED_ABNORMALLY, String.valueOf(error.getMessage()));
-        }
-
-        private @Nullable CompletionStage<?> fail(WebSocket socket, int code, String reason) {
-            var unused = socket.sendClose(code, reason);
-            closed(code, reason);
-            return null;
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.topgun.protocol;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,8 +14,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Server side of one WebSocket (RFC 6455), frame by frame, so that a test decides how each is cut. */
 public final class FramePeer implements AutoCloseable {
@@ -21,13 +25,19 @@ public final class FramePeer implements AutoCloseable {
 
     private final ServerSocket server;
     private final CompletableFuture<Socket> accepted = new CompletableFuture<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
 
     public FramePeer() throws IOException {
         this(0);
     }
 
     public FramePeer(int port) throws IOException {
-        server = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        this(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+    }
+
+    /** It is its own proxy, too. */
+    FramePeer(ServerSocket server) {
+        this.server = server;
         // Of a virtual thread that accepts, the server would go on listening until that runs again.
         Thread.ofPlatform().daemon().start(() -> {
             try {
@@ -44,12 +54,23 @@ public final class FramePeer implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    private static void handshake(Socket socket) throws IOException, NoSuchAlgorithmException {
+    /** The first line of each. */
+    List<String> requests() {
+        return requests;
+    }
+
+    private void handshake(Socket socket) throws IOException, NoSuchAlgorithmException {
+        requests.add(line(socket));
         String key = "";
         for (String line = line(socket); !line.isEmpty(); line = line(socket)) {
             if (line.toLowerCase(Locale.ROOT).startsWith("sec-websocket-key:")) {
                 key = line.substring(line.indexOf(':') + 1).trim();
             }
+        }
+        if (requests.getLast().startsWith("CONNECT")) {
+            socket.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            handshake(socket);
+            return;
         }
         byte[] hash = MessageDigest.getInstance("SHA-1").digest((key + GUID).getBytes(StandardCharsets.US_ASCII));
         String answer = "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -91,13 +112,35 @@ public final class FramePeer implements AutoCloseable {
         out.flush();
     }
 
+    /** Sends bytes as they are. */
+    void sendRaw(byte[] bytes) throws IOException {
+        accepted.join().getOutputStream().write(bytes);
+    }
+
     /** Payload of the next frame of the client. */
     public byte[] nextFrame() throws IOException {
+        accepted.join().getInputStream().skipNBytes(1);
+        return payload();
+    }
+
+    /** Payload of the next frame, which must have this head. */
+    byte[] nextFrame(int head) throws IOException {
+        assertEquals(head, accepted.join().getInputStream().read());
+        return payload();
+    }
+
+    /** Whether the client has closed the socket, with nothing in front of that. */
+    boolean isAtEnd() throws IOException {
+        return accepted.join().getInputStream().read() < 0;
+    }
+
+    private byte[] payload() throws IOException {
         DataInputStream in = new DataInputStream(accepted.join().getInputStream());
-        in.readByte();
         int length = in.readByte() & 0x7f;
         if (length == 126) {
             length = in.readUnsignedShort();
+        } else if (length == 127) {
+            length = Math.toIntExact(in.readLong());
         }
         byte[] mask = in.readNBytes(4);
         byte[] payload = in.readNBytes(length);

@@ -1,7 +1,11 @@
 package io.topgun.protocol;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -9,14 +13,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,10 +40,12 @@ class WireClientTest {
     private static final class Received implements WireClient.Listener {
         final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
         final CompletableFuture<Integer> closeCode = new CompletableFuture<>();
+        volatile CompletableFuture<Void> goesOn = CompletableFuture.completedFuture(null);
 
         @Override
         public void onFrame(List<Message> frame) {
             messages.addAll(frame);
+            goesOn.join();
         }
 
         @Override
@@ -123,7 +135,50 @@ class WireClientTest {
         try (WireClient client = connect()) {
             peer.send(0x82, new byte[] {0x01});
             assertEquals(4400, received.closeCode.get(10, TimeUnit.SECONDS), client::toString);
+            peer.nextFrame();
+            assertArrayEquals(new byte[] {0x11, 0x30}, peer.nextFrame(0x88));
+            assertTrue(peer.isAtEnd());
         }
+    }
+
+    @Test
+    void shouldAnswerAPing() throws Exception {
+        try (WireClient client = connect()) {
+            peer.nextFrame();
+            peer.send(0x89, new byte[] {7});
+            assertArrayEquals(new byte[] {7}, peer.nextFrame(0x8A), client::toString);
+        }
+    }
+
+    @Test
+    void shouldCloseBehindWhatWasSentAndSendNothingBehindThat() throws Exception {
+        WireClient client = connect();
+        client.close();
+        assertThrows(ExecutionException.class, client.send(new Message.Ping(1))::get);
+        peer.nextFrame(0x82);
+        peer.send(0x88, peer.nextFrame(0x88));
+        assertEquals(1000, received.closeCode.get(10, TimeUnit.SECONDS));
+        assertTrue(peer.isAtEnd());
+    }
+
+    @Test
+    void shouldLeaveNoThreadAndNoSenderWhenItIsAbortedWhileNothingIsTaken() throws Exception {
+        Set<Thread> before = threads();
+        WireClient client = connect();
+        Message large = new Message.Error(ErrorCode.STALE, "x".repeat(1 << 20), OptionalLong.of(1));
+        CompletableFuture<Void> last = client.enqueue(Collections.nCopies(32, large));
+        assertFalse(before.containsAll(threads()));
+
+        client.abort();
+
+        assertThrows(ExecutionException.class, last::get);
+        await().until(() -> before.containsAll(threads()));
+    }
+
+    private static Set<Thread> threads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("topgun-wire"))
+                .collect(Collectors.toSet());
     }
 
     @Test
@@ -142,6 +197,36 @@ class WireClientTest {
             assertThrows(
                     ExecutionException.class,
                     () -> client.send(new Message.Ping(1)).get(10, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void shouldTellOfTheEndWhenItComesWhileAFrameIsHandled() throws Exception {
+        received.goesOn = new CompletableFuture<>();
+        try (WireClient client = connect()) {
+            peer.nextFrame(); // with something unread the end would be a reset
+            peer.send(0x82, MessageCodec.encode(new Message.Synced(4)));
+            received.next();
+            peer.drop();
+            received.goesOn.completeOnTimeout(null, 200, TimeUnit.MILLISECONDS);
+            assertEquals(1006, received.closeCode.get(10, TimeUnit.SECONDS), client::toString);
+        }
+    }
+
+    @Test
+    void shouldConnectWhileTheCommonPoolIsBusy() throws Exception {
+        Semaphore done = new Semaphore(0);
+        int threads = ForkJoinPool.getCommonPoolParallelism() + 2;
+        for (int i = 0; i < threads; i++) {
+            ForkJoinPool.commonPool().execute(done::acquireUninterruptibly);
+        }
+        try {
+            URI uri = URI.create("ws://127.0.0.1:" + peer.port() + "/sync");
+            WireClient.open(uri, Duration.ofSeconds(10), received)
+                    .get(10, TimeUnit.SECONDS)
+                    .abort();
+        } finally {
+            done.release(threads);
         }
     }
 

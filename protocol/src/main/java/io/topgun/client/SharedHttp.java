@@ -1,14 +1,14 @@
-package io.topgun.protocol;
+package io.topgun.client;
 
 import java.net.http.HttpClient;
 import java.time.Duration;
 
 /** A client of the JDK for all of a process. An error on its one thread, as a moment without heap, ends it for good: then it is replaced. */
-public final class SharedHttp {
+final class SharedHttp {
     private HttpClient client = HttpClient.newHttpClient();
 
     /** The one to use now. */
-    public synchronized HttpClient get() {
+    synchronized HttpClient get() {
         if (hasEnded()) {
             client = HttpClient.newHttpClient();
         }

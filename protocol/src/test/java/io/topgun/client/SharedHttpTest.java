@@ -1,4 +1,4 @@
-package io.topgun.protocol;
+package io.topgun.client;
 
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
