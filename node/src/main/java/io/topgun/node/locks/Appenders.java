@@ -3,6 +3,7 @@ package io.topgun.node.locks;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -19,6 +20,13 @@ final class Appenders {
         LogAppender appender = LogAppender.newLogAppenderDefault(server, state, follower);
         byStore.put(Raft.storeId(follower.getId()), appender);
         return appender;
+    }
+
+    /** The followers that have acknowledged the log up to an index. */
+    Stream<Long> having(long index) {
+        return byStore.entrySet().stream()
+                .filter(appender -> appender.getValue().getFollower().getMatchIndex() >= index)
+                .map(Map.Entry::getKey);
     }
 
     /** Whether that of some voter has ended, as all do with the lead. */

@@ -263,7 +263,7 @@ final class Group {
                 .filter(node -> voters.contains(node.storeId()) || present.contains(node.storeId()))
                 .toList();
         Optional<Set<Long>> wanted = Voters.next(voters, new ClusterView(view.self(), nodes));
-        if (wanted.isEmpty() || !Voters.mayChange(voters, present) || System.nanoTime() - noChangeBeforeNanos < 0) {
+        if (wanted.isEmpty() || System.nanoTime() - noChangeBeforeNanos < 0) {
             return;
         }
         Optional<Long> next = Voters.step(voters, wanted.get(), storeId, view);
@@ -286,6 +286,9 @@ final class Group {
         Set<Long> next = new HashSet<>(voters);
         if (!next.remove(node)) {
             next.add(node);
+        }
+        if (!RollCall.allows(here, voters, next)) {
+            return;
         }
         if (here.change(next)) {
             LOG.info("Locks are decided by a majority of {}", next.size() == 1 ? "one node" : next.size() + " nodes");

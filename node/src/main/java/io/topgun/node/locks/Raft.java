@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -41,7 +42,6 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /** This node's part in the group whose voters agree on one order of requests: a server of Apache Ratis with a {@link LockMachine}. */
@@ -53,25 +53,17 @@ final class Raft implements AutoCloseable {
     private final Standing group;
     private final LockMachine machine;
     private final ClientId client = ClientId.randomId();
-    private final TimeDuration changeWithin;
     private final RaftAnswers answers;
     private final Appenders appenders;
     private final Unflushed unflushed = new Unflushed();
     private volatile boolean isToBeginAgain;
 
-    private Raft(
-            RaftServer server,
-            Standing group,
-            LockMachine machine,
-            RaftMemory memory,
-            Appenders appenders,
-            TimeDuration changeWithin) {
+    private Raft(RaftServer server, Standing group, LockMachine machine, RaftMemory memory, Appenders appenders) {
         this.server = server;
         this.answers = new RaftAnswers(server, memory, machine);
         this.appenders = appenders;
         this.group = group;
         this.machine = machine;
-        this.changeWithin = changeWithin;
     }
 
     /**
@@ -100,7 +92,7 @@ final class Raft implements AutoCloseable {
                 .setProperties(pace.properties(own))
                 .setParameters(RaftPost.with(guarded(peers, machine, memory), appenders))
                 .build();
-        Raft raft = new Raft(server, group, machine, memory, appenders, pace.election(10));
+        Raft raft = new Raft(server, group, machine, memory, appenders);
         try {
             server.start();
             RaftLog log = raft.division().getRaftLog();
@@ -273,6 +265,19 @@ final class Raft implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
+    long nextIndex() throws IOException {
+        return division().getRaftLog().getNextIndex();
+    }
+
+    /** Who has the log up to an index on its disk, as far as a leader knows. */
+    Set<Long> having(long index) throws IOException {
+        boolean isHere = division().getRaftLog().getFlushIndex() >= index;
+        return Stream.concat(
+                        appenders.having(index),
+                        Stream.of(storeId(server.getId())).filter(own -> isHere))
+                .collect(Collectors.toSet());
+    }
+
     /** How far each voter has said that the log is agreed on, by its store. */
     Map<Long, Long> commitIndexes() throws IOException {
         return division().getCommitInfos().stream()
@@ -291,7 +296,7 @@ final class Raft implements AutoCloseable {
                 new SetConfigurationRequest(client, server.getId(), groupId(), CallId.getAndIncrement(), peers(voters));
         try {
             return server.setConfigurationAsync(request)
-                    .orTimeout(changeWithin.getDuration(), changeWithin.getUnit())
+                    .orTimeout(RaftPace.changeWithinMs(server.getProperties()), TimeUnit.MILLISECONDS)
                     .join()
                     .isSuccess();
         } catch (CompletionException e) {
@@ -308,6 +313,7 @@ final class Raft implements AutoCloseable {
         if (isStuck()) {
             return Optional.of("the disk does not answer in time");
         }
+        // Asked twice, as all appenders end with the lead.
         boolean isUnheard = isLeader() && appenders.hasEnded(voters()) && isLeader();
         return isUnheard ? Optional.of("it sends nothing to a voter any more") : Optional.empty();
     }

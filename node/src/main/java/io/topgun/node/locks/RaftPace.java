@@ -38,7 +38,12 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
     /** A second without a word of the leader: a pause of a JVM is no reason to elect another one. */
     static final RaftPace USUAL = new RaftPace(System::nanoTime, 1_000, 20_000);
 
-    TimeDuration election(int times) {
+    /** How long a change of voters may take. */
+    static long changeWithinMs(RaftProperties properties) {
+        return 10 * RaftServerConfigKeys.Rpc.timeoutMin(properties).toLong(TimeUnit.MILLISECONDS);
+    }
+
+    private TimeDuration election(int times) {
         return TimeDuration.valueOf((long) times * electionMs, TimeUnit.MILLISECONDS);
     }
 

@@ -21,7 +21,7 @@ final class Voters {
     private Voters() {}
 
     /**
-     * Who should be instead: others only if more nodes may be lost then. So a restart changes nothing, and of two nodes one decides
+     * Who should be instead: others only if more nodes may be lost then. So a restart changes nothing, of all at once neither, and of two nodes one decides
      * alone: with both, the loss of either would end it.
      */
     static Optional<Set<Long>> next(Set<Long> voters, ClusterView view) {
@@ -36,15 +36,18 @@ final class Voters {
         if (next.size() % 2 == 0 && next.size() > staying) {
             next.removeLast(); // of an even number no more may be lost than of one less
         }
-        return spare(next.size(), next.size()) > spare(staying, voters.size()) ? Optional.of(next) : Optional.empty();
+        boolean isBetter = spare(next.size(), next.size()) > spare(staying, voters.size());
+        return isBetter && !next.isEmpty() ? Optional.of(next) : Optional.empty();
     }
 
     /**
-     * Whether a majority has answered. A leader may outlast its own, and a change counts from when it is in the log: one that nobody agrees on
-     * would have locks wait for the voter that it keeps, though another one is back.
+     * Whether a change can be agreed on by those who write: that takes a majority before it and one behind it. A newcomer is given its vote
+     * only once it has the log.
      */
-    static boolean mayChange(Set<Long> voters, Set<Long> present) {
-        return spare((int) voters.stream().filter(present::contains).count(), voters.size()) >= 0;
+    static boolean mayChange(Set<Long> voters, Set<Long> next, Set<Long> writing) {
+        Predicate<Long> agrees = node -> writing.contains(node) || !voters.contains(node);
+        return Stream.of(voters, next)
+                .allMatch(all -> spare((int) all.stream().filter(agrees).count(), all.size()) >= 0);
     }
 
     /**

@@ -95,6 +95,16 @@ class GroupTest {
             return new NodeInfo(id, id.uid(), 1, "", true, isLeaving, Replicas.NONE);
         }
 
+        void lose() {
+            awake = new CompletableFuture<>();
+            isLost = true;
+        }
+
+        void comeBack() {
+            isLost = false;
+            awake.complete(null);
+        }
+
         LockAnswer ask() {
             return send().receiveMessage(WITHIN);
         }
@@ -181,10 +191,7 @@ class GroupTest {
     @Test
     void shouldHandOnToTheNextVoterWhenTheFirstHasJustGoneSilent() {
         Member leader = leaderOf(3);
-        Member silent = members.stream()
-                .filter(one -> !one.id.equals(leader.id))
-                .findFirst()
-                .orElseThrow();
+        Member silent = others(leader).getFirst();
         Raft raft = leader.group.raft().orElseThrow();
         await().atMost(WITHIN)
                 .until(() -> Set.copyOf(raft.commitIndexes().values()).size() == 1);
@@ -201,21 +208,55 @@ class GroupTest {
     @ValueSource(ints = {0, 1})
     void shouldGiveLocksWhenEitherOfTwoLostVotersIsBack(int back) {
         Member leader = leaderOf(3);
-        List<Member> lost = members.stream().filter(one -> !one.equals(leader)).toList();
-        for (Member one : lost) {
-            one.awake = new CompletableFuture<>();
-            one.isLost = true;
-        }
+        List<Member> lost = others(leader);
+        lost.forEach(Member::lose);
+        watchForAWhile(leader);
+
+        lost.get(back).comeBack();
+
+        awaitLeader();
+    }
+
+    /** It still answers invitations. */
+    @Test
+    void shouldGiveLocksWhenAVoterIsBackThatWasLostWhileAnotherCouldNotWrite() {
+        Member leader = leaderOf(3);
+        Member failed = others(leader).getFirst();
+        Member lost = others(leader).getLast();
+        failed.awake = new CompletableFuture<>();
+        failed.isLeaving = true;
+        lost.lose();
+        watchForAWhile(leader);
+
+        lost.comeBack();
+
+        awaitLeader();
+    }
+
+    @Test
+    void shouldGiveLocksWhenTwoAreBackThatLeftJustAsTheThirdDied() {
+        Member leader = leaderOf(3);
+        others(leader).getFirst().awake = new CompletableFuture<>();
+        List<Member> leaving = List.of(leader, others(leader).getLast());
+        leaving.forEach(member -> member.isLeaving = true);
+        watchForAWhile(leader);
+
+        leaving.forEach(member -> member.isLeaving = false);
+
+        awaitLeader();
+    }
+
+    private List<Member> others(Member one) {
+        return members.stream().filter(member -> !member.equals(one)).toList();
+    }
+
+    /** Long enough for a change that must not be begun. */
+    private static void watchForAWhile(Member leader) {
         for (int i = 0; i < 10; i++) {
             leader.send();
             leader.group.watch();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100)); // for what must not happen
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
-
-        lost.get(back).isLost = false;
-        lost.get(back).awake.complete(null);
-
-        awaitLeader();
     }
 
     /** An answer that Ratis cannot make sense of ends its appender, as does a log that is purged under it. */

@@ -228,6 +228,7 @@ class RaftTest extends RaftServers {
     /** Ratis takes the voters from all files of the log, also from those that it then drops for a snapshot. */
     @Test
     void shouldNotGoBackToVotersThatNobodyHeardOf() throws Exception {
+        electionMs = 1_000; // it has to lead for a while without the others
         startAll();
         acquire("a", "ada");
         Raft alone = leader();

@@ -87,6 +87,21 @@ class VotersTest {
     }
 
     @Test
+    void shouldLeaveVotersAsTheyAreWhenAllStopAtOnce() {
+        assertEquals(Optional.empty(), Voters.next(Set.of(1L, 2L, 3L), cluster(-1, -2, -3)));
+    }
+
+    @Test
+    void shouldChangeOnlyWithAMajorityBeforeAndBehind() {
+        Set<Long> three = Set.of(1L, 2L, 3L);
+        assertTrue(Voters.mayChange(three, Set.of(1L, 2L), Set.of(1L, 2L)));
+        assertFalse(Voters.mayChange(three, Set.of(1L, 2L), Set.of(1L, 3L)));
+        assertFalse(Voters.mayChange(Set.of(1L, 2L), Set.of(1L), Set.of(1L)));
+        assertTrue(Voters.mayChange(three, Set.of(1L, 2L, 3L, 4L), Set.of(1L, 2L)));
+        assertFalse(Voters.mayChange(three, Set.of(1L, 2L, 3L, 4L), Set.of(1L, 4L)));
+    }
+
+    @Test
     void shouldChangeOneAtATimeAndFirstWhoIsGone() {
         ClusterView view = cluster(1, 2, -3, 9);
         Set<Long> wanted = Set.of(1L, 2L, 9L);

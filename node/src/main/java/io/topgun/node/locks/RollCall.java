@@ -1,0 +1,34 @@
+package io.topgun.node.locks;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Comes before a change of voters, which counts from when it is in the leader's log. One that cannot be agreed on would have locks wait for
+ * a voter that it keeps, though a majority of those from before is back. That a node answers is not enough: its disk may have failed.
+ */
+final class RollCall {
+    /** Changes nothing, as no owner has an empty name. */
+    private static final LockRequest NOTHING = new LockRequest.Release("", "");
+
+    private static final long WITHIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private RollCall() {}
+
+    /** Has the voters write an entry; returns whether enough for a change have done so in time. */
+    static boolean allows(Raft leader, Set<Long> voters, Set<Long> next) throws IOException {
+        long index = leader.nextIndex();
+        long startNanos = System.nanoTime();
+        var unused = leader.submit(NOTHING);
+        while (!Voters.mayChange(voters, next, leader.having(index))) {
+            if (System.nanoTime() - startNanos > WITHIN_NANOS) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        }
+        return true;
+    }
+}
