@@ -100,6 +100,10 @@ final class SignedTokens {
                 return new Access.Entry.Later("the key of the token is being looked for");
             }
             JWTClaimsSet claims = processor.process(jwt, null);
+            if (jwt.getPayload().toJSONObject().get("sub") instanceof Double) {
+                // The library has made a text of it, which others have, too.
+                return new Access.Entry.Refused("the subject of the token is a number that would be rounded");
+            }
             Rights rights = rights(claims.getClaims());
             if (rights.areTooMany()) {
                 return new Access.Entry.Refused("the token opens too many maps or parts of maps, each by its name");

@@ -17,6 +17,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -96,6 +97,13 @@ class SignedTokensTest {
                 issuer.sign(claims().expirationTime(Date.from(Instant.now().minus(Duration.ofMinutes(5))))));
         assertRefused(issuer.sign(claims().expirationTime(null)));
         assertRefused(issuer.sign(claims().notBeforeTime(Date.from(soon))));
+    }
+
+    /** The library makes a text of it once it is rounded, which is that of others, too. */
+    @Test
+    void shouldGiveNothingByASubjectThatIsANumberTooLongToBeKept() throws Exception {
+        assertRefused(issuer.sign(claims().claim("sub", new BigInteger("108765432109876543210"))));
+        assertInstanceOf(Access.Entry.Granted.class, tokens.judge(issuer.sign(claims().claim("sub", 42))));
     }
 
     /** RFC 8725, 2.1: a public key is no secret, whatever the header says. */
