@@ -26,9 +26,6 @@ import java.util.Map;
  * not keep its process alive. Each map or selection that was asked for takes some 60 to 80 KB until it is {@linkplain #release released},
  * even if it is empty, and a node serves a client 1,000 of them at a time: {@link Live#synced} of others fails with {@code TOO_MANY}.
  *
- * <p>The JDK opens a WebSocket by way of the common {@link java.util.concurrent.ForkJoinPool}: while an application keeps all of that busy, a
- * connection that was lost is not made anew. One that is open, locks and {@link LiveMap#fetch} do not need it.
- *
  * <p>A client whose token or version all its nodes refuse ends for good: all writes fail from then on, and those that wait, with
  * {@code UNAUTHENTICATED} or {@code VERSION}. Make a new one. Where one of them cannot be reached, or has taken it before, it tries on, as
  * nodes may have other settings for a while; it ends when for two minutes nodes have refused it and none has taken it. Tokens that end or

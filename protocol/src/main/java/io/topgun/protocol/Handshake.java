@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -33,6 +35,9 @@ final class Handshake {
     private static final int END_OF_HEAD = 0x0D0A0D0A;
 
     private final URI uri;
+    /** Without the brackets of an address of IPv6. */
+    private final String host;
+
     private final boolean isSecure;
     private final String key;
     private final Proxy proxy;
@@ -52,6 +57,7 @@ final class Handshake {
         if (uri.getHost() == null || !(isSecure || "ws".equalsIgnoreCase(uri.getScheme()))) {
             throw new IOException("No ws: or wss: address with a host: " + uri);
         }
+        this.host = uri.getHost().replaceAll("[\\[\\]]", "");
         byte[] nonce = new byte[KEY_BYTES];
         random.nextBytes(nonce);
         this.key = Base64.getEncoder().encodeToString(nonce);
@@ -77,18 +83,21 @@ final class Handshake {
     Socket connect(Socket tcp, int withinMs) throws IOException {
         int port = uri.getPort() >= 0 ? uri.getPort() : isSecure ? 443 : 80;
         InetSocketAddress address = proxy.equals(Proxy.NO_PROXY)
-                ? new InetSocketAddress(uri.getHost(), port)
-                : InetSocketAddress.createUnresolved(uri.getHost(), port);
+                ? new InetSocketAddress(host, port)
+                : InetSocketAddress.createUnresolved(host, port);
+        tcp.setSoTimeout(withinMs); // first, for the answer of a proxy
         tcp.connect(address, withinMs);
-        tcp.setSoTimeout(withinMs);
         tcp.setTcpNoDelay(true);
         if (!isSecure) {
             return tcp;
         }
         SSLSocketFactory sockets = (SSLSocketFactory) SSLSocketFactory.getDefault();
-        SSLSocket tls = (SSLSocket) sockets.createSocket(tcp, uri.getHost(), port, true);
+        SSLSocket tls = (SSLSocket) sockets.createSocket(tcp, host, port, true);
         SSLParameters parameters = tls.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS"); // else a certificate for any name would do
+        if (host.matches("[A-Za-z0-9-]+")) { // the socket tells only names with a dot
+            parameters.setServerNames(List.of(new SNIHostName(host)));
+        }
         tls.setSSLParameters(parameters);
         return tls;
     }
@@ -134,7 +143,9 @@ final class Handshake {
         if (!status.group(1).equals("101")) {
             throw new Refused("answered with status " + status.group(1));
         }
-        if (!values(head, "sec-websocket-accept").equals(List.of(accept(key)))
+        if (values(head, "upgrade").stream().noneMatch("websocket"::equalsIgnoreCase)
+                || values(head, "connection").stream().noneMatch("upgrade"::equalsIgnoreCase)
+                || !values(head, "sec-websocket-accept").equals(List.of(accept(key)))
                 || !values(head, "sec-websocket-protocol").stream().allMatch(subprotocol::equals)
                 || !values(head, "sec-websocket-extensions").isEmpty()) {
             throw new Refused("answered with another upgrade than was asked for");
@@ -144,7 +155,8 @@ final class Handshake {
     private static List<String> values(String head, String name) {
         return head.lines()
                 .filter(line -> line.toLowerCase(Locale.ROOT).startsWith(name + ":"))
-                .map(line -> line.substring(name.length() + 1).strip())
+                .flatMap(line -> Arrays.stream(line.substring(name.length() + 1).split(",", -1)))
+                .map(String::strip)
                 .toList();
     }
 

@@ -167,7 +167,13 @@ final class WebSocket implements AutoCloseable {
             return new Closing(payload.length == 0 ? NO_STATUS : PROTOCOL_ERROR, "");
         }
         String reason = new String(payload, Short.BYTES, payload.length - Short.BYTES, StandardCharsets.UTF_8);
-        return new Closing(Short.toUnsignedInt(ByteBuffer.wrap(payload).getShort()), reason);
+        int code = Short.toUnsignedInt(ByteBuffer.wrap(payload).getShort());
+        return new Closing(mayBeSent(code) ? code : PROTOCOL_ERROR, reason);
+    }
+
+    /** By section 7.4, and what the IANA has added. */
+    private static boolean mayBeSent(int code) {
+        return (code >= 1000 && code <= 1003) || (code >= 1007 && code <= 1014) || (code >= 3000 && code <= 4999);
     }
 
     /** A whole frame of the first so many bytes, masked, for {@link #write}. */

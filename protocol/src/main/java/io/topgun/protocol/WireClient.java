@@ -47,8 +47,11 @@ public final class WireClient implements AutoCloseable {
     private final ExecutorService writer = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), THREADS, (late, pool) -> late.run());
 
-    /** Nothing may follow a close frame. */
-    private volatile boolean isCloseSent;
+    /** Nothing may follow a close frame, or one that is missing. */
+    private volatile boolean isShut;
+
+    private final AtomicBoolean isPongDue = new AtomicBoolean();
+    private volatile byte[] pong = {};
 
     /** Takes what arrives, one call at a time. */
     public interface Listener {
@@ -101,25 +104,40 @@ public final class WireClient implements AutoCloseable {
         return cause instanceof Handshake.Refused ? String.valueOf(cause.getMessage()) : String.valueOf(cause);
     }
 
+    /** Whatever fails on the way out, as anything may while there is no heap, the listener hears of the end. */
     private void run(CompletableFuture<WireClient> opening) {
+        int code = CLOSED_ABNORMALLY;
+        String reason = ENDED;
         try {
             opening.complete(this);
             while (!isOver.get()) {
                 listener.onFrame(nextFrame());
             }
         } catch (WebSocket.Closing e) {
-            var unused = sendClose(e.code).whenComplete((done, failure) -> drop());
-            end(e.code, String.valueOf(e.getMessage()));
+            code = e.code;
+            reason = String.valueOf(e.getMessage());
+            var unused = sendClose(code).whenComplete((done, failure) -> drop());
         } catch (IOException | RuntimeException | Error e) {
+            reason = Objects.requireNonNullElse(e.getMessage(), ENDED);
             drop();
-            end(CLOSED_ABNORMALLY, Objects.requireNonNullElse(e.getMessage(), ENDED));
+        } finally {
+            end(code, reason);
+        }
+    }
+
+    /** Of pings that come while a pong waits for its turn only the last is answered (RFC 6455, 5.5.3). */
+    private void answer(byte[] ping) {
+        pong = WebSocket.frame(WebSocket.PONG, ping, ping.length);
+        if (isPongDue.compareAndSet(false, true)) {
+            writer.execute(() -> {
+                isPongDue.set(false);
+                write(pong, false, new CompletableFuture<>());
+            });
         }
     }
 
     private List<Message> nextFrame() throws IOException {
-        byte[] frame = socket.read(listener::onPiece, ping -> {
-            var unused = inTurn(WebSocket.frame(WebSocket.PONG, ping, ping.length), false);
-        });
+        byte[] frame = socket.read(listener::onPiece, this::answer);
         try {
             return MessageCodec.decode(frame, Limits.STATE);
         } catch (ProtocolException e) {
@@ -149,29 +167,28 @@ public final class WireClient implements AutoCloseable {
 
     private CompletableFuture<Void> inTurn(byte[] frame, boolean isClose) {
         CompletableFuture<Void> sent = new CompletableFuture<>();
-        writer.execute(() -> {
-            try {
-                write(frame, isClose);
-                sent.complete(null);
-            } catch (IOException e) {
-                sent.completeExceptionally(e); // the reader meets it, too, behind a close frame that may still say why
-            } catch (RuntimeException | Error e) {
-                socket.close(); // no later frame may follow a gap
-                sent.completeExceptionally(e);
-            }
-        });
+        writer.execute(() -> write(frame, isClose, sent));
         return sent;
     }
 
-    private void write(byte[] frame, boolean isClose) throws IOException {
-        if (isCloseSent || dropped.isDone()) {
-            throw new IOException(ENDED);
+    private void write(byte[] frame, boolean isClose, CompletableFuture<Void> sent) {
+        try {
+            if (isShut || dropped.isDone()) {
+                throw new IOException(ENDED);
+            }
+            isShut = isClose;
+            socket.write(frame);
+            sent.complete(null);
+        } catch (IOException e) {
+            sent.completeExceptionally(e); // the reader meets it, too, behind a close frame that may still say why
+        } catch (RuntimeException | Error e) {
+            isShut = true;
+            socket.close();
+            sent.completeExceptionally(e);
         }
-        isCloseSent = isClose;
-        socket.write(frame);
     }
 
-    /** Closes when everything before is out and the node has answered; after {@value #CLOSE_WITHIN_S} s whatever the node does. */
+    /** Closes when everything before is out and the node has answered; after {@value #CLOSE_WITHIN_S} s whatever the node does. It does not wait for that, nor does the process. */
     @Override
     public void close() {
         var unused = sendClose(CLOSED_NORMALLY);
@@ -189,9 +206,12 @@ public final class WireClient implements AutoCloseable {
     }
 
     private void drop() {
-        socket.close();
-        dropped.complete(null);
-        writer.shutdown();
+        try {
+            socket.close();
+        } finally {
+            dropped.complete(null);
+            writer.shutdown();
+        }
     }
 
     private void end(int code, String reason) {

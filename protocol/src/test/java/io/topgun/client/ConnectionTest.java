@@ -42,14 +42,14 @@ class ConnectionTest {
         try (FramePeer peer = new FramePeer()) {
             Connection connection = new Connection(new Silent(), turns::add, nowMs::get, 10_000, 10_000);
             connection.open(URI.create("ws://127.0.0.1:" + peer.port() + "/sync"));
+            turns.take().run(); // it is open
+            turns.take().run(); // it has its greeting
+            peer.nextFrame();
             peer.send(
                     0x82,
                     MessageCodec.encode(new Message.Welcome(
                             3, 0, "n", Partitions.COUNT, Level.APPLIED, Level.APPLIED, Limits.defaults())));
-            while (!connection.isLive()) {
-                turns.take().run();
-            }
-            peer.nextFrame();
+            turns.take().run();
             nowMs.set(15_000);
             connection.tick();
             assertEquals(List.of(new Message.Ping(1)), MessageCodec.decode(peer.nextFrame(), Limits.defaults()));

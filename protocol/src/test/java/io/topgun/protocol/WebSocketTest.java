@@ -21,11 +21,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frames of RFC 6455, section 5, over a real socket. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // no interrupt ends a read
 class WebSocketTest {
     private static final HexFormat HEX = HexFormat.ofDelimiter(" ");
 
@@ -95,6 +97,7 @@ class WebSocketTest {
         "a close, 88 04 11 31 6e 6f, 4401",
         "a close without a code, 88 00, 1005",
         "a close with half a code, 88 01 11, 1002",
+        "a close with a code that is never sent, 88 02 03 ee, 1002",
         "text, 81 01 61, 1003",
         "a mask, 82 81 00 00 00 00 01, 1002",
         "a reserved bit, c2 01 01, 1002",

@@ -27,10 +27,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // no interrupt ends a read
 class WireClientTest {
     private static final Message.Hello HELLO = Message.Hello.of("w1", Optional.empty(), VectorCells.MS, "test");
     private FramePeer peer;
@@ -167,10 +170,16 @@ class WireClientTest {
         WireClient client = connect();
         Message large = new Message.Error(ErrorCode.STALE, "x".repeat(1 << 20), OptionalLong.of(1));
         CompletableFuture<Void> last = client.enqueue(Collections.nCopies(32, large));
+        Thread sender = Thread.ofPlatform()
+                .start(() -> IntStream.range(0, 100).forEach(id -> {
+                    var unused = client.send(new Message.Ping(id));
+                }));
+        await().until(() -> sender.getState() == Thread.State.WAITING);
         assertFalse(before.containsAll(threads()));
 
         client.abort();
 
+        sender.join();
         assertThrows(ExecutionException.class, last::get);
         await().until(() -> before.containsAll(threads()));
     }
