@@ -105,6 +105,7 @@ public final class FencedLock {
     /** One time of holding the lock, from when it was acquired until it is closed or lost. Any thread may use it. */
     public static final class Hold implements AutoCloseable {
         private static final long CLOSE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+        private static final long AGAIN_AFTER_MS = 200;
 
         private final LockOwner owner;
         private final long fence;
@@ -134,19 +135,30 @@ public final class FencedLock {
             try {
                 while (isHeld()) {
                     TimeUnit.NANOSECONDS.sleep(lease.restNanos());
-                    long askedNanos = System.nanoTime();
-                    LockAnswer answer = owner.renew(fence, TimeUnit.NANOSECONDS.toMillis(lease.leftNanos()));
-                    lease.renew(answer, askedNanos);
+                    renew();
                 }
             } catch (InterruptedException e) {
                 // Closed.
             }
-            if (!closed) {
-                lose();
+            try {
+                if (!closed) {
+                    lose();
+                }
+                owner.release();
+            } finally {
+                locks.remove(this);
+                released.countDown();
             }
-            owner.release();
-            locks.remove(this);
-            released.countDown();
+        }
+
+        private void renew() throws InterruptedException {
+            try {
+                long askedNanos = System.nanoTime();
+                lease.renew(owner.renew(fence, TimeUnit.NANOSECONDS.toMillis(lease.leftNanos())), askedNanos);
+            } catch (RuntimeException
+                    | OutOfMemoryError e) { // no heap, thread or file just now; the lease may outlast that
+                Thread.sleep(AGAIN_AFTER_MS);
+            }
         }
 
         private void lose() {

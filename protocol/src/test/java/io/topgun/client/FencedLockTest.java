@@ -15,6 +15,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
@@ -262,6 +264,25 @@ class FencedLockTest {
             assertTrue(acquire(lock).isHeld());
         } finally {
             work.release(tasks);
+        }
+    }
+
+    @Test
+    void shouldBeKeptWhenTheHeapIsUsedUpForAMoment() throws Exception {
+        List<URI> uris = List.of(Addresses.sync(first.address()), Addresses.sync(second.address()));
+        Queue<Error> errors = new ConcurrentLinkedQueue<>();
+        Supplier<List<URI>> known = () -> {
+            Optional.ofNullable(errors.poll()).ifPresent(error -> {
+                throw error;
+            });
+            return uris;
+        };
+        try (Locks own = new Locks(known, Optional.of(() -> LockNodes.TOKEN), Runnable::run, LEASE_MS)) {
+            Hold hold = acquire(own.get(NAME));
+            errors.add(new OutOfMemoryError("that a test asked for"));
+            first.refuse(503);
+            second.awaitRequest("fence=" + hold.fence());
+            assertTrue(errors.isEmpty());
         }
     }
 
