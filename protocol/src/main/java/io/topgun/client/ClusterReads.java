@@ -5,13 +5,17 @@ import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Reads of entries as the cluster has them, where what this client holds may be behind. */
@@ -22,10 +26,16 @@ final class ClusterReads {
     private static final long TRY_FOR_MS = 20_000;
 
     private static final long PAUSE_MS = 200;
+    /** Each takes a connection, of which nodes and proxies have only so many. */
+    private static final int ASKING_MAX = 64;
 
     private final Supplier<List<URI>> nodes;
     private final Optional<Supplier<String>> token;
     private final Executor application;
+    private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+    private int asking;
+    /** The last that has not answered in time: else each read that waits would wait for it again. */
+    private volatile Optional<URI> silent = Optional.empty();
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first; {@code application} runs what may wait for a token. */
     ClusterReads(Supplier<List<URI>> nodes, Optional<Supplier<String>> token, Executor application) {
@@ -37,29 +47,67 @@ final class ClusterReads {
     /** An entry, which is none or one, of the first node that knows it. */
     CompletableFuture<List<Entry>> read(String map, String key) {
         String resource = "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key);
-        return ask(resource, System.nanoTime(), application)
+        return ask(resource, System.nanoTime())
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(why(failure)));
     }
 
     /** Asks all nodes, one after another, and all again until it takes too long. */
-    private CompletableFuture<List<Entry>> ask(String resource, long startNanos, Executor first) {
-        return CompletableFuture.supplyAsync(() -> nodes.get().iterator(), first)
-                .thenComposeAsync(all -> ask(all, resource), application)
-                .exceptionallyCompose(failure -> {
-                    long triedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                    return triedMs < TRY_FOR_MS && why(failure).code() == ErrorCode.NOT_PERSISTED
-                            ? ask(resource, startNanos, later())
-                            : CompletableFuture.failedFuture(failure);
-                });
+    private CompletableFuture<List<Entry>> ask(String resource, long startNanos) {
+        return enter().thenComposeAsync(
+                        turn -> isLate(startNanos)
+                                ? CompletableFuture.failedFuture(new TimeoutException("other reads were in front"))
+                                : ask(inOrder(), resource),
+                        application)
+                .whenComplete((entry, failure) -> leave())
+                .exceptionallyComposeAsync(
+                        failure -> isLate(startNanos) || why(failure).code() != ErrorCode.NOT_PERSISTED
+                                ? CompletableFuture.failedFuture(failure)
+                                : ask(resource, startNanos),
+                        CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, application));
     }
 
-    private Executor later() {
-        return CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, application);
+    private Iterator<URI> inOrder() {
+        Optional<URI> last = silent;
+        return nodes.get().stream()
+                .sorted(Comparator.comparing(node -> last.equals(Optional.of(node))))
+                .iterator();
+    }
+
+    private static boolean isLate(long startNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= TRY_FOR_MS;
+    }
+
+    private synchronized CompletableFuture<Void> enter() {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        if (asking < ASKING_MAX) {
+            asking++;
+            turn.complete(null);
+        } else {
+            waiting.add(turn);
+        }
+        return turn;
+    }
+
+    private void leave() {
+        CompletableFuture<Void> next;
+        synchronized (this) {
+            next = waiting.poll();
+            asking -= next == null ? 1 : 0;
+        }
+        if (next != null) {
+            next.complete(null);
+        }
     }
 
     private CompletableFuture<List<Entry>> ask(Iterator<URI> left, String resource) {
-        return NodeHttp.send(left.next(), "POST", resource, token.map(Supplier::get))
+        URI node = left.next();
+        return NodeHttp.send(node, "POST", resource, token.map(Supplier::get))
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
+                .whenComplete((answer, failure) -> {
+                    if (failure instanceof TimeoutException) {
+                        silent = Optional.of(node);
+                    }
+                })
                 .thenApply(ClusterReads::entry)
                 .exceptionallyComposeAsync(
                         failure -> left.hasNext() ? ask(left, resource) : CompletableFuture.failedFuture(failure),

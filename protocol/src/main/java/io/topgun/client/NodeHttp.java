@@ -8,6 +8,7 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /** Plain HTTP to a node, beside its {@code /sync}, and with TLS if that has it. */
 final class NodeHttp {
@@ -32,12 +33,11 @@ final class NodeHttp {
         token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         // The JDK completes its own future on the common pool, which the very work that a lock guards may keep busy.
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        CompletableFuture<?> exchange = CLIENT.get()
-                .sendAsync(
-                        request.build(),
-                        head -> BodySubscribers.mapping(
-                                BodySubscribers.ofByteArray(),
-                                body -> answer.complete(new Answer(head.statusCode(), body))));
+        HttpClient client = CLIENT.get();
+        CompletableFuture<?> exchange = client.sendAsync(
+                request.build(),
+                head -> BodySubscribers.mapping(
+                        BodySubscribers.ofByteArray(), body -> answer.complete(new Answer(head.statusCode(), body))));
         var unused = exchange.whenComplete((done, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
@@ -45,6 +45,9 @@ final class NodeHttp {
         });
         var unusedEnd = answer.exceptionally(failure -> {
             exchange.cancel(true);
+            if (failure instanceof TimeoutException) {
+                CLIENT.retire(client);
+            }
             return null;
         });
         return answer;

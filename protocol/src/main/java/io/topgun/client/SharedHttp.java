@@ -15,6 +15,17 @@ final class SharedHttp {
         return client;
     }
 
+    /**
+     * For when a request was not answered in time. Its other connections may have died, too, as behind a firewall that has forgotten them, and
+     * would each take a request's time. What is on its way is still answered.
+     */
+    synchronized void retire(HttpClient used) {
+        if (used.equals(client)) {
+            client = HttpClient.newHttpClient();
+            used.shutdown();
+        }
+    }
+
     /** This asks the thread, which may not have got to note its end for {@link HttpClient#isTerminated}. */
     private boolean hasEnded() {
         try {

@@ -1,24 +1,103 @@
 package io.topgun.client;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
+import io.topgun.protocol.BlockCodec;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ClusterReadsTest {
     private static final int PATIENCE_MS = 15_000;
 
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    /** One for each connection. */
+    private final Set<InetSocketAddress> callers = ConcurrentHashMap.newKeySet();
+    /** What these send is lost, as behind a firewall that has forgotten them. */
+    private final Set<InetSocketAddress> forgotten = ConcurrentHashMap.newKeySet();
+
+    private final HttpServer node =
+            HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
+    private final List<URI> nodes =
+            new CopyOnWriteArrayList<>(List.of(syncAt(node.getAddress().getPort())));
+    private final ClusterReads reads = new ClusterReads(() -> nodes, Optional.empty(), threads);
+
+    ClusterReadsTest() throws IOException {
+        node.setExecutor(threads);
+        node.createContext("/entry", exchange -> {
+            callers.add(exchange.getRemoteAddress());
+            if (!forgotten.contains(exchange.getRemoteAddress())) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100)); // so that requests overlap
+                byte[] nothing = BlockCodec.toBytes(List.of());
+                exchange.sendResponseHeaders(200, nothing.length);
+                exchange.getResponseBody().write(nothing);
+                exchange.close();
+            }
+        });
+        node.start();
+    }
+
+    @AfterEach
+    void stop() {
+        node.stop(0);
+        threads.shutdownNow();
+    }
+
+    private static URI syncAt(int port) {
+        return URI.create("ws://127.0.0.1:" + port + "/sync");
+    }
+
+    private void readAtOnce(int keys) {
+        IntStream.range(0, keys)
+                .mapToObj(key -> reads.read("map", "k" + key))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void shouldNotTakeAConnectionForEachOfManyReads() {
+        readAtOnce(500);
+        assertTrue(callers.size() < 150, () -> callers.size() + " connections");
+    }
+
+    @Test
+    void shouldAnswerManyReadsInTimeWhenTheFirstNodeIsSilent() throws IOException {
+        try (ServerSocket halted = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            nodes.addFirst(syncAt(halted.getLocalPort()));
+            assertDoesNotThrow(() -> readAtOnce(600));
+        }
+    }
+
+    @Test
+    void shouldNotTryEachOfItsConnectionsWhenAllHaveDied() {
+        readAtOnce(30);
+        forgotten.addAll(callers);
+        assertDoesNotThrow(() -> readAtOnce(1));
+    }
+
     @Test
     void shouldCloseItsConnectionWhenANodeDoesNotAnswer() throws IOException {
         try (ServerSocket halted = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            URI sync = URI.create("ws://127.0.0.1:" + halted.getLocalPort() + "/sync");
-            var unused = new ClusterReads(() -> List.of(sync), Optional.empty(), Runnable::run).read("map", "key");
+            nodes.addFirst(syncAt(halted.getLocalPort()));
+            var unused = reads.read("map", "key");
             try (Socket asking = halted.accept()) {
                 asking.setSoTimeout(PATIENCE_MS);
                 assertDoesNotThrow(asking.getInputStream()::readAllBytes);
