@@ -11,6 +11,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -103,12 +105,14 @@ final class LockPost implements RaftPost.Peers {
             return this.<RaftPost.Reply>ask(
                             node, ANSWER_WITHIN, replyTo -> new RaftPost.Question(store, kind, request, replyTo))
                     .toCompletableFuture()
-                    .get()
+                    // The time limit of a question ends with the actor system, and to close Ratis waits for who has
+                    // asked.
+                    .get(2 * ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
                     .reply();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("Asking " + node.id().hostPort());
-        } catch (ExecutionException e) {
+        } catch (ExecutionException | TimeoutException e) {
             throw new IOException(node.id().hostPort() + " does not answer", e);
         }
     }
