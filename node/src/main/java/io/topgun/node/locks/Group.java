@@ -270,7 +270,7 @@ final class Group {
         if (next.isEmpty()) {
             handOn(here); // who leads cannot let itself go
         } else if (voters.contains(next.get()) || isReady(here.standing(), next.get())) {
-            change(here, voters, next.get());
+            change(here, RollCall.agreeable(here, voters, next.get(), wanted.get()));
         }
     }
 
@@ -281,17 +281,13 @@ final class Group {
         return node.isPresent() && comes(group, post.invite(node.get(), group, true));
     }
 
-    /** Has somebody vote who does not, or no longer who does. */
-    private void change(Raft here, Set<Long> voters, long node) throws IOException {
-        Set<Long> next = new HashSet<>(voters);
-        if (!next.remove(node)) {
-            next.add(node);
-        }
-        if (!RollCall.allows(here, voters, next)) {
+    private void change(Raft here, Optional<Set<Long>> next) throws IOException {
+        if (next.isEmpty()) {
             return;
         }
-        if (here.change(next)) {
-            LOG.info("Locks are decided by a majority of {}", next.size() == 1 ? "one node" : next.size() + " nodes");
+        if (here.change(next.get())) {
+            int count = next.get().size();
+            LOG.info("Locks are decided by a majority of {}", count == 1 ? "one node" : count + " nodes");
         } else {
             noChangeBeforeNanos = System.nanoTime() + CHANGE_AGAIN_NANOS;
         }

@@ -269,13 +269,12 @@ final class Raft implements AutoCloseable {
         return division().getRaftLog().getNextIndex();
     }
 
-    /** Who has the log up to an index on its disk, as far as a leader knows. */
+    /** Who has the log up to an index on its disk, as far as a leader knows. Nobody before it has, as Ratis counts nobody till then. */
     Set<Long> having(long index) throws IOException {
-        boolean isHere = division().getRaftLog().getFlushIndex() >= index;
-        return Stream.concat(
-                        appenders.having(index),
-                        Stream.of(storeId(server.getId())).filter(own -> isHere))
-                .collect(Collectors.toSet());
+        return division().getRaftLog().getFlushIndex() < index
+                ? Set.of()
+                : Stream.concat(appenders.having(index), Stream.of(storeId(server.getId())))
+                        .collect(Collectors.toSet());
     }
 
     /** How far each voter has said that the log is agreed on, by its store. */

@@ -1,6 +1,7 @@
 package io.topgun.node.locks;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,17 +19,23 @@ final class RollCall {
 
     private RollCall() {}
 
-    /** Has the voters write an entry; returns whether enough for a change have done so in time. */
-    static boolean allows(Raft leader, Set<Long> voters, Set<Long> next) throws IOException {
+    /**
+     * Has the voters write an entry; gives those behind a step, or behind another one to the same end, if enough have done so in time.
+     *
+     * @param step who is to come or go
+     */
+    static Optional<Set<Long>> agreeable(Raft leader, Set<Long> voters, long step, Set<Long> wanted)
+            throws IOException {
+        Set<Long> next = Voters.behind(voters, step);
         long index = leader.nextIndex();
         long startNanos = System.nanoTime();
         var unused = leader.submit(NOTHING);
         while (!Voters.mayChange(voters, next, leader.having(index))) {
             if (System.nanoTime() - startNanos > WITHIN_NANOS) {
-                return false;
+                return Voters.withoutASilentOne(voters, wanted, leader.having(index));
             }
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);
         }
-        return true;
+        return Optional.of(next);
     }
 }

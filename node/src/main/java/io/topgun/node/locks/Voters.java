@@ -3,6 +3,7 @@ package io.topgun.node.locks;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ final class Voters {
         if (next.size() % 2 == 0 && next.size() > staying) {
             next.removeLast(); // of an even number no more may be lost than of one less
         }
+        if (voters.size() == 2 && next.size() % 2 == 0) {
+            return Optional.of(Set.of(view.own().storeId())); // a change was broken off half-way
+        }
         boolean isBetter = spare(next.size(), next.size()) > spare(staying, voters.size());
         return isBetter && !next.isEmpty() ? Optional.of(next) : Optional.empty();
     }
@@ -67,6 +71,24 @@ final class Voters {
                         .filter(node -> voters.contains(node.storeId()) && isSurplus.test(node.storeId()))
                         .min(Comparator.comparing(NodeInfo::isReachable).thenComparing(node -> !node.isFaulty()))
                         .map(NodeInfo::storeId));
+    }
+
+    /** With one who does not vote, or without one who does. */
+    static Set<Long> behind(Set<Long> voters, long step) {
+        Set<Long> next = new HashSet<>(voters);
+        if (!next.remove(step)) {
+            next.add(step);
+        }
+        return next;
+    }
+
+    /** For where a step cannot be agreed on: it may be the going of one who is still needed to let another go. */
+    static Optional<Set<Long>> withoutASilentOne(Set<Long> voters, Set<Long> wanted, Set<Long> writing) {
+        return voters.stream()
+                .filter(node -> !wanted.contains(node) && !writing.contains(node))
+                .map(node -> behind(voters, node))
+                .filter(next -> mayChange(voters, next, writing))
+                .findFirst();
     }
 
     /** Those who are there and do not leave. */

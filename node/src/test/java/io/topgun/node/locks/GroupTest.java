@@ -1,6 +1,7 @@
 package io.topgun.node.locks;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,10 +67,18 @@ class GroupTest {
         Member(long store) {
             String name = "node" + store;
             id = new NodeId(kit.system().address() + "/user/" + name, store);
-            Directory directory = new GivenDirectory(
-                    () -> new ClusterView(id, present().map(Member::info).toList()));
+            Directory directory = new GivenDirectory(this::view);
             group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory));
             kit.spawn(nodeWith(Behaviors.receiveMessage(this::receive)), name);
+        }
+
+        /** One that Raft does not reach reaches nobody either, or it might come to lead. */
+        private ClusterView view() {
+            return new ClusterView(
+                    id,
+                    (awake.isDone() ? present() : Stream.of(this))
+                            .map(Member::info)
+                            .toList());
         }
 
         private Behavior<ClusterMessage> receive(ClusterMessage message) throws IOException {
@@ -206,11 +215,11 @@ class GroupTest {
     /** A leader that is asked for locks does not notice that it has no majority, and a change counts from when it is in its log. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void shouldGiveLocksWhenEitherOfTwoLostVotersIsBack(int back) {
+    void shouldGiveLocksWhenEitherOfTwoLostVotersIsBack(int back) throws IOException {
         Member leader = leaderOf(3);
         List<Member> lost = others(leader);
         lost.forEach(Member::lose);
-        watchForAWhile(leader);
+        assertVotersStay(leader);
 
         lost.get(back).comeBack();
 
@@ -219,14 +228,14 @@ class GroupTest {
 
     /** It still answers invitations. */
     @Test
-    void shouldGiveLocksWhenAVoterIsBackThatWasLostWhileAnotherCouldNotWrite() {
+    void shouldGiveLocksWhenAVoterIsBackThatWasLostWhileAnotherCouldNotWrite() throws IOException {
         Member leader = leaderOf(3);
         Member failed = others(leader).getFirst();
         Member lost = others(leader).getLast();
         failed.awake = new CompletableFuture<>();
         failed.isLeaving = true;
         lost.lose();
-        watchForAWhile(leader);
+        assertVotersStay(leader);
 
         lost.comeBack();
 
@@ -234,12 +243,12 @@ class GroupTest {
     }
 
     @Test
-    void shouldGiveLocksWhenTwoAreBackThatLeftJustAsTheThirdDied() {
+    void shouldGiveLocksWhenTwoAreBackThatLeftJustAsTheThirdDied() throws IOException {
         Member leader = leaderOf(3);
         others(leader).getFirst().awake = new CompletableFuture<>();
         List<Member> leaving = List.of(leader, others(leader).getLast());
         leaving.forEach(member -> member.isLeaving = true);
-        watchForAWhile(leader);
+        assertVotersStay(leader);
 
         leaving.forEach(member -> member.isLeaving = false);
 
@@ -250,13 +259,27 @@ class GroupTest {
         return members.stream().filter(member -> !member.equals(one)).toList();
     }
 
-    /** Long enough for a change that must not be begun. */
-    private static void watchForAWhile(Member leader) {
-        for (int i = 0; i < 10; i++) {
+    /** Longer than a roll call waits. */
+    private static void assertVotersStay(Member leader) throws IOException {
+        for (int i = 0; i < 25; i++) {
             leader.send();
             leader.group.watch();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
+        assertEquals(3, leader.group.raft().orElseThrow().voters().size());
+    }
+
+    /** Nothing tells of the log that has failed, so the other one would be let go first. */
+    @Test
+    void shouldDecideAloneWhenTwoLeaveOfWhomOneCannotWrite() {
+        Member leader = leaderOf(3);
+        others(leader).getLast().awake = new CompletableFuture<>();
+        others(leader).forEach(member -> member.isLeaving = true);
+
+        await().atMost(WITHIN).until(() -> {
+            leader.group.watch();
+            return leader.group.raft().orElseThrow().voters().size() == 1;
+        });
     }
 
     /** An answer that Ratis cannot make sense of ends its appender, as does a log that is purged under it. */

@@ -92,6 +92,14 @@ class VotersTest {
     }
 
     @Test
+    void shouldNotStayAtTwoOfWhomBothAreNeeded() {
+        assertEquals(set(1L), Voters.next(Set.of(1L, 2L), cluster(1, 2)));
+        assertEquals(set(1L), Voters.next(Set.of(1L, 2L), cluster(-1, -2)));
+        assertEquals(set(2L), Voters.next(Set.of(1L, 2L), cluster(-1, 2)));
+        assertEquals(set(1L, 2L, 3L), Voters.next(Set.of(1L, 2L), cluster(1, 2, 3)));
+    }
+
+    @Test
     void shouldChangeOnlyWithAMajorityBeforeAndBehind() {
         Set<Long> three = Set.of(1L, 2L, 3L);
         assertTrue(Voters.mayChange(three, Set.of(1L, 2L), Set.of(1L, 2L)));
