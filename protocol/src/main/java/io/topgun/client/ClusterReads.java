@@ -9,10 +9,13 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,8 +37,8 @@ final class ClusterReads {
     private final Executor application;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int asking;
-    /** The last that has not answered in time: else each read that waits would wait for it again. */
-    private volatile Optional<URI> silent = Optional.empty();
+    /** When nodes last did not answer in time. They are asked last for a while: else each read that waits would wait for them again. */
+    private final Map<URI, Long> silentNanos = new ConcurrentHashMap<>();
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first; {@code application} runs what may wait for a token. */
     ClusterReads(Supplier<List<URI>> nodes, Optional<Supplier<String>> token, Executor application) {
@@ -47,34 +50,40 @@ final class ClusterReads {
     /** An entry, which is none or one, of the first node that knows it. */
     CompletableFuture<List<Entry>> read(String map, String key) {
         String resource = "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key);
-        return ask(resource, System.nanoTime())
+        return ask(resource, System.nanoTime(), new ProtocolException(ErrorCode.NOT_PERSISTED, "Too many reads wait"))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(why(failure)));
     }
 
     /** Asks all nodes, one after another, and all again until it takes too long. */
-    private CompletableFuture<List<Entry>> ask(String resource, long startNanos) {
-        return enter().thenComposeAsync(
-                        turn -> isLate(startNanos)
-                                ? CompletableFuture.failedFuture(new TimeoutException("other reads were in front"))
-                                : ask(inOrder(), resource),
-                        application)
+    private CompletableFuture<List<Entry>> ask(String resource, long startNanos, Throwable before) {
+        return enter().thenComposeAsync(turn -> askAll(resource, leftMs(startNanos), before), application)
                 .whenComplete((entry, failure) -> leave())
                 .exceptionallyComposeAsync(
-                        failure -> isLate(startNanos) || why(failure).code() != ErrorCode.NOT_PERSISTED
-                                ? CompletableFuture.failedFuture(failure)
-                                : ask(resource, startNanos),
+                        failure -> leftMs(startNanos) > 0 && why(failure).code() == ErrorCode.NOT_PERSISTED
+                                ? ask(resource, startNanos, failure)
+                                : CompletableFuture.failedFuture(failure),
                         CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, application));
     }
 
+    /** Ends though the application never comes up with a token, as other reads wait for that end. */
+    private CompletableFuture<List<Entry>> askAll(String resource, long leftMs, Throwable before) {
+        return leftMs <= 0
+                ? CompletableFuture.failedFuture(before)
+                : CompletableFuture.supplyAsync(this::inOrder, application)
+                        .thenComposeAsync(all -> ask(all, resource), application)
+                        .orTimeout(leftMs + ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS);
+    }
+
     private Iterator<URI> inOrder() {
-        Optional<URI> last = silent;
+        silentNanos.values().removeIf(sinceNanos -> leftMs(sinceNanos) <= 0);
+        Set<URI> silent = Set.copyOf(silentNanos.keySet());
         return nodes.get().stream()
-                .sorted(Comparator.comparing(node -> last.equals(Optional.of(node))))
+                .sorted(Comparator.comparing(silent::contains))
                 .iterator();
     }
 
-    private static boolean isLate(long startNanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= TRY_FOR_MS;
+    private static long leftMs(long startNanos) {
+        return TRY_FOR_MS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 
     private synchronized CompletableFuture<Void> enter() {
@@ -105,7 +114,7 @@ final class ClusterReads {
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
                 .whenComplete((answer, failure) -> {
                     if (failure instanceof TimeoutException) {
-                        silent = Optional.of(node);
+                        silentNanos.put(node, System.nanoTime());
                     }
                 })
                 .thenApply(ClusterReads::entry)

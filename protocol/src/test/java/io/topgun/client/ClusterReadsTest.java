@@ -1,10 +1,13 @@
 package io.topgun.client;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.topgun.protocol.BlockCodec;
+import io.topgun.protocol.Entry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,16 +18,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // no interrupt ends a join
 class ClusterReadsTest {
     private static final int PATIENCE_MS = 15_000;
 
@@ -79,11 +90,32 @@ class ClusterReadsTest {
     }
 
     @Test
-    void shouldAnswerManyReadsInTimeWhenTheFirstNodeIsSilent() throws IOException {
-        try (ServerSocket halted = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nodes.addFirst(syncAt(halted.getLocalPort()));
+    void shouldAnswerManyReadsInTimeWhenTheFirstNodesAreSilent() throws IOException {
+        try (ServerSocket halted = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket another = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            nodes.addAll(0, List.of(syncAt(halted.getLocalPort()), syncAt(another.getLocalPort())));
             assertDoesNotThrow(() -> readAtOnce(600));
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReadAgainWhenTheTokensOfManyReadsHaveNeverCome() {
+        AtomicInteger calls = new AtomicInteger();
+        Semaphore never = new Semaphore(0);
+        Supplier<String> token = () -> {
+            if (calls.incrementAndGet() <= 64) {
+                never.acquireUninterruptibly();
+            }
+            return "token";
+        };
+        ClusterReads own = new ClusterReads(() -> nodes, Optional.of(token), threads);
+        List<CompletableFuture<List<Entry>>> stuck =
+                Stream.generate(() -> own.read("map", "key")).limit(64).toList();
+        stuck.forEach(read -> assertThrows(CompletionException.class, read::join));
+
+        assertEquals(List.of(), own.read("map", "key").join());
+        never.release(64);
     }
 
     @Test
