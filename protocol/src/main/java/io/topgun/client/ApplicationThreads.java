@@ -29,7 +29,7 @@ final class ApplicationThreads implements Executor {
     private final AtomicBoolean isCalled = new AtomicBoolean();
     private final ThreadPoolExecutor many;
     /** To wake a thread takes tens of µs: too long for a turn, and to begin one may have to wait. */
-    private final Executor waker;
+    private final ThreadPoolExecutor waker;
 
     ApplicationThreads(@Nullable ClassLoader loader) {
         this(
@@ -55,6 +55,12 @@ final class ApplicationThreads implements Executor {
     public void execute(Runnable task) {
         tasks.add(task);
         callOneMore();
+    }
+
+    /** For a client that is closed: what still comes is run, and no thread waits long for more. */
+    void windDown() {
+        many.setKeepAliveTime(FREE_WITHIN_MS, TimeUnit.MILLISECONDS);
+        waker.setKeepAliveTime(FREE_WITHIN_MS, TimeUnit.MILLISECONDS);
     }
 
     /**

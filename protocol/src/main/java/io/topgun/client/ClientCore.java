@@ -384,5 +384,6 @@ final class ClientCore implements Connection.Owner {
             link.close();
         });
         timer.shutdownNow();
+        threads.windDown();
     }
 }

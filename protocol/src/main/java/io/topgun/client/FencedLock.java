@@ -91,7 +91,7 @@ public final class FencedLock {
             }
             throw new ProtocolException(ErrorCode.NOT_PERSISTED, "The client was closed");
         } finally {
-            if (!held) {
+            if (!held && owner.mayHaveAClaim()) {
                 Locks.thread(owner::release).start();
             }
         }
@@ -106,6 +106,8 @@ public final class FencedLock {
     public static final class Hold implements AutoCloseable {
         private static final long CLOSE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
         private static final long AGAIN_AFTER_MS = 200;
+        /** A constant, as a literal takes heap when it is first used. */
+        private static final String NOT_RENEWED = "A lock was not renewed";
 
         private final LockOwner owner;
         private final long fence;
@@ -155,8 +157,9 @@ public final class FencedLock {
             try {
                 long askedNanos = System.nanoTime();
                 lease.renew(owner.renew(fence, TimeUnit.NANOSECONDS.toMillis(lease.leftNanos())), askedNanos);
-            } catch (RuntimeException
-                    | OutOfMemoryError e) { // no heap, thread or file just now; the lease may outlast that
+            } catch (RuntimeException | Error e) {
+                // No heap, thread or file just now: the lease may outlast that.
+                Turns.log(NOT_RENEWED, e);
                 Thread.sleep(AGAIN_AFTER_MS);
             }
         }

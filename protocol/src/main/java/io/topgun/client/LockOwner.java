@@ -41,6 +41,8 @@ final class LockOwner {
     private int closedPorts;
 
     private int nodeCount;
+    /** Requests by which it may have got the lock, or a place among those who wait. */
+    private int claims;
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first. */
     LockOwner(String lock, Supplier<List<URI>> nodes, Optional<Supplier<String>> tokens, long leaseMs) {
@@ -70,7 +72,17 @@ final class LockOwner {
 
     LockAnswer acquire(long waitMs) throws InterruptedException {
         token = Optional.empty(); // no lease runs: rather wait for the next than be refused for one that has expired
-        return ask("PUT", "&leaseMs=" + leaseMs + "&waitMs=" + waitMs, waitMs + ANSWER_WITHIN_MS);
+        int closedBefore = closedPorts;
+        claims++;
+        LockAnswer answer = ask("PUT", "&leaseMs=" + leaseMs + "&waitMs=" + waitMs, waitMs + ANSWER_WITHIN_MS);
+        boolean isTurnedAway = answer.kind() == Kind.REFUSED || (answer.kind() == Kind.TAKEN && waitMs == 0);
+        claims -= isTurnedAway || closedPorts > closedBefore ? 1 : 0;
+        return answer;
+    }
+
+    /** Whether there may be something to release. */
+    boolean mayHaveAClaim() {
+        return claims > 0;
     }
 
     LockAnswer renew(long fence, long withinMs) throws InterruptedException {

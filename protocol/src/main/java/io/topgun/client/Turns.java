@@ -17,6 +17,8 @@ import java.util.function.Supplier;
  */
 final class Turns implements Executor {
     private static final System.Logger LOG = System.getLogger(Turns.class.getName());
+    /** A constant, as a literal takes heap when it is first used. */
+    private static final String FAILED = "A turn failed";
 
     private final ScheduledExecutorService timer;
     private final Executor outside;
@@ -70,11 +72,16 @@ final class Turns implements Executor {
         try {
             execute(turn);
         } catch (RuntimeException | Error e) {
-            try {
-                LOG.log(Level.ERROR, "A turn failed", e);
-            } catch (RuntimeException | Error again) {
-                // no heap for that either
-            }
+            log(FAILED, e);
+        }
+    }
+
+    /** Never fails itself. */
+    static void log(String what, Throwable failure) {
+        try {
+            LOG.log(Level.ERROR, what, failure);
+        } catch (RuntimeException | Error again) {
+            // no heap for that either
         }
     }
 

@@ -13,12 +13,15 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -284,6 +287,31 @@ class FencedLockTest {
             second.awaitRequest("fence=" + hold.fence());
             assertTrue(errors.isEmpty());
         }
+    }
+
+    @Test
+    void shouldBeHadWhenAllConnectionsToTheOnlyNodeHaveDied() throws Exception {
+        try (Locks own = locks(() -> LockNodes.TOKEN, 30_000, Stream.of(first));
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            acquire(own.get("taken"));
+            threads.invokeAll(Collections.nCopies(8, () -> own.get("taken").acquire(Duration.ofSeconds(1))));
+            assertTrue(first.forget() > 3);
+
+            assertTrue(acquire(own.get(NAME)).isHeld());
+        }
+    }
+
+    /** Else each try would leave a thread that goes on for a lease. */
+    @Test
+    void shouldHaveNothingToReleaseWhereItWasTurnedAway() throws Exception {
+        first.die();
+        acquire(lock);
+        LockOwner owner = locks.owner(NAME);
+        assertEquals(LockAnswer.Kind.UNKNOWN, owner.acquire(0).kind());
+        assertEquals(LockAnswer.Kind.TAKEN, owner.acquire(0).kind());
+        assertFalse(owner.mayHaveAClaim());
+        assertEquals(LockAnswer.Kind.TAKEN, owner.acquire(1).kind());
+        assertTrue(owner.mayHaveAClaim());
     }
 
     @Test

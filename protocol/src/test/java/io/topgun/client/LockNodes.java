@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,6 +48,8 @@ final class LockNodes implements AutoCloseable {
 
         private final HttpServer http;
         private final AtomicInteger fault = new AtomicInteger();
+        private final Set<InetSocketAddress> callers = ConcurrentHashMap.newKeySet();
+        private final Set<InetSocketAddress> forgotten = ConcurrentHashMap.newKeySet();
 
         private Node() throws IOException {
             http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -66,6 +70,12 @@ final class LockNodes implements AutoCloseable {
         /** Takes requests, and says nothing. */
         void hang() {
             fault.set(SILENT);
+        }
+
+        /** Says nothing on the connections that it has now, as behind a firewall that has forgotten them; gives how many. */
+        int forget() {
+            forgotten.addAll(callers);
+            return forgotten.size();
         }
 
         void recover() {
@@ -90,7 +100,8 @@ final class LockNodes implements AutoCloseable {
         private void handle(HttpExchange exchange) throws IOException {
             URI uri = exchange.getRequestURI();
             requests.add(exchange.getRequestMethod() + " " + uri);
-            int status = fault.get();
+            callers.add(exchange.getRemoteAddress());
+            int status = forgotten.contains(exchange.getRemoteAddress()) ? SILENT : fault.get();
             try {
                 if (status == SILENT) {
                     closing.await();
