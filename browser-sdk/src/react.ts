@@ -4,18 +4,23 @@ import type { TopGunError } from './error.ts';
 
 /*
  * Hooks for React. What a server renders, and a browser first shows when it takes that over, is a client that has heard of nothing yet.
+ * Each render has a getter of its own: with the same one React 19.2 does not look again when an `<Activity>` is shown anew.
  */
 
 /** What a key holds. To show an entry does not touch it. */
 export function useEntry<V>(map: Live<unknown> & { get(key: string): V }, key: string): V {
   const { subscribe, get, nothing } = useMemo(() => entryOf(map, key), [map, key]);
-  return useSyncExternalStore(subscribe, get, nothing);
+  return useSyncExternalStore(subscribe, () => get(), nothing);
 }
 
 /** All entries, in no order; the same array until one of them changes. */
 export function useEntries<V>(map: Live<V>): readonly [string, V][] {
   const { subscribe, get } = useMemo(() => entriesOf(map), [map]);
-  return useSyncExternalStore(subscribe, get, () => NONE);
+  return useSyncExternalStore(
+    subscribe,
+    () => get(),
+    () => NONE,
+  );
 }
 
 export function useStatus(map: Live<unknown>): MapStatus {
