@@ -67,6 +67,17 @@ describe('a client whose node dies', () => {
     await liveAt(client, there, 1_000);
   });
 
+  it('gets past them though a socket that is refused does not close, as that of Node 22', async () => {
+    class NeverClosing extends WebSocket {
+      override emit(event: string, ...details: unknown[]): boolean {
+        return event !== 'close' && super.emit(event, ...details);
+      }
+    }
+    await here.stop();
+    const socket = NeverClosing as NonNullable<ClientOptions['WebSocket']>;
+    await liveAt(connect({ urls: [here.url, there.url], WebSocket: socket }), there, 2_500);
+  });
+
   it('goes back when the other one dies', async () => {
     const client = connect({ urls: [there.url] });
     await liveAt(client, here);

@@ -187,12 +187,14 @@ export class Link {
         ifCurrent((frame) => this.#receive(frame)),
       ),
     );
-    // A close always follows. Of a browser's reasons there is no `message`: it tells the developer itself.
+    // Of a browser's reasons there is no `message`: it tells the developer itself.
     socket.addEventListener(
       'error',
       ifCurrent(({ message }) => {
-        const isNews = message !== undefined && this.#attempt === 0;
+        const isNews = message && this.#attempt === 0;
         if (isNews) warn(`no connection to ${this.#addresses.current}: ${message}`);
+        // Node 22 has no close follow where a socket was never open.
+        if (this.#state === 'connecting') this.dispatch('lost');
       }),
     );
     socket.addEventListener('close', (event) =>
