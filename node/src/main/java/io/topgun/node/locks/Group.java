@@ -270,7 +270,10 @@ final class Group {
         if (next.isEmpty()) {
             handOn(here); // who leads cannot let itself go
         } else if (voters.contains(next.get()) || isReady(here.standing(), next.get())) {
-            change(here, RollCall.agreeable(here, voters, next.get(), wanted.get()));
+            Optional<Set<Long>> agreeable = RollCall.agreeable(here, voters, next.get(), wanted.get());
+            if (agreeable.isPresent()) {
+                change(here, agreeable.get());
+            }
         }
     }
 
@@ -281,13 +284,9 @@ final class Group {
         return node.isPresent() && comes(group, post.invite(node.get(), group, true));
     }
 
-    private void change(Raft here, Optional<Set<Long>> next) throws IOException {
-        if (next.isEmpty()) {
-            return;
-        }
-        if (here.change(next.get())) {
-            int count = next.get().size();
-            LOG.info("Locks are decided by a majority of {}", count == 1 ? "one node" : count + " nodes");
+    private void change(Raft here, Set<Long> next) throws IOException {
+        if (here.change(next)) {
+            LOG.info("Locks are decided by a majority of {}", next.size() == 1 ? "one node" : next.size() + " nodes");
         } else {
             noChangeBeforeNanos = System.nanoTime() + CHANGE_AGAIN_NANOS;
         }

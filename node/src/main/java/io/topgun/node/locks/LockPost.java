@@ -105,8 +105,7 @@ final class LockPost implements RaftPost.Peers {
             return this.<RaftPost.Reply>ask(
                             node, ANSWER_WITHIN, replyTo -> new RaftPost.Question(store, kind, request, replyTo))
                     .toCompletableFuture()
-                    // The time limit of a question ends with the actor system, and to close Ratis waits for who has
-                    // asked.
+                    // The limit above ends with the actor system, and Ratis cannot close while this waits.
                     .get(2 * ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
                     .reply();
         } catch (InterruptedException e) {

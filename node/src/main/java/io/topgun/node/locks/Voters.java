@@ -22,8 +22,8 @@ final class Voters {
     private Voters() {}
 
     /**
-     * Who should be instead: others only if more nodes may be lost then. So a restart changes nothing, of all at once neither, and of two nodes one decides
-     * alone: with both, the loss of either would end it.
+     * Who should be instead: others only if more nodes may be lost then, so a restart of one or of all changes nothing. But of two the leader
+     * decides alone, whose view this is: with both, the loss of either would end it.
      */
     static Optional<Set<Long>> next(Set<Long> voters, ClusterView view) {
         SequencedSet<Long> next =

@@ -94,7 +94,12 @@ class VotersTest {
     @Test
     void shouldNotStayAtTwoOfWhomBothAreNeeded() {
         assertEquals(set(1L), Voters.next(Set.of(1L, 2L), cluster(1, 2)));
-        assertEquals(set(1L), Voters.next(Set.of(1L, 2L), cluster(-1, -2)));
+        ClusterView leaving = cluster(-1, -2);
+        assertEquals(
+                set(2L),
+                Voters.next(
+                        Set.of(1L, 2L),
+                        new ClusterView(leaving.nodes().getLast().id(), leaving.nodes())));
         assertEquals(set(2L), Voters.next(Set.of(1L, 2L), cluster(-1, 2)));
         assertEquals(set(1L, 2L, 3L), Voters.next(Set.of(1L, 2L), cluster(1, 2, 3)));
     }
