@@ -1,6 +1,5 @@
 package io.topgun.client;
 
-import java.lang.System.Logger.Level;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -18,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * JDK 24 those do that wait in {@code synchronized}, and be waiting for this.
  */
 final class ApplicationThreads implements Executor {
-    private static final System.Logger LOG = System.getLogger(ApplicationThreads.class.getName());
+    /** A constant, as a literal takes heap when it is first used. */
+    private static final String NO_THREAD = "No thread for what the application does";
     /** From here on one more is begun only when none gets free soon. */
     private static final int MANY = 1_000;
 
@@ -73,7 +73,7 @@ final class ApplicationThreads implements Executor {
                 waker.execute(this::start);
             } catch (OutOfMemoryError e) { // no thread even for that
                 isCalled.set(false);
-                logNoThread(e);
+                Turns.log(NO_THREAD, e);
             }
         }
     }
@@ -108,16 +108,8 @@ final class ApplicationThreads implements Executor {
             }
             return true;
         } catch (OutOfMemoryError e) { // the process may have no more threads; others may end
-            logNoThread(e);
+            Turns.log(NO_THREAD, e);
             return false;
-        }
-    }
-
-    private static void logNoThread(OutOfMemoryError why) {
-        try {
-            LOG.log(Level.ERROR, "No thread for what the application does", why);
-        } catch (RuntimeException | Error again) {
-            // no heap for that either
         }
     }
 }

@@ -115,6 +115,8 @@ final class ClusterReads {
                 .whenComplete((answer, failure) -> {
                     if (failure instanceof TimeoutException) {
                         silentNanos.put(node, System.nanoTime());
+                    } else if (failure == null) {
+                        silentNanos.remove(node);
                     }
                 })
                 .thenApply(ClusterReads::entry)

@@ -105,7 +105,7 @@ public final class FencedLock {
     /** One time of holding the lock, from when it was acquired until it is closed or lost. Any thread may use it. */
     public static final class Hold implements AutoCloseable {
         private static final long CLOSE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
-        private static final long AGAIN_AFTER_MS = 200;
+        private static final long AGAIN_AFTER_MS = 500;
         /** A constant, as a literal takes heap when it is first used. */
         private static final String NOT_RENEWED = "A lock was not renewed";
 

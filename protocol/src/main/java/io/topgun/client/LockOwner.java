@@ -41,7 +41,7 @@ final class LockOwner {
     private int closedPorts;
 
     private int nodeCount;
-    /** Requests by which it may have got the lock, or a place among those who wait. */
+    /** Requests for the lock that have not found a port closed. */
     private int claims;
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first. */
@@ -75,12 +75,11 @@ final class LockOwner {
         int closedBefore = closedPorts;
         claims++;
         LockAnswer answer = ask("PUT", "&leaseMs=" + leaseMs + "&waitMs=" + waitMs, waitMs + ANSWER_WITHIN_MS);
-        boolean isTurnedAway = answer.kind() == Kind.REFUSED || (answer.kind() == Kind.TAKEN && waitMs == 0);
-        claims -= isTurnedAway || closedPorts > closedBefore ? 1 : 0;
+        claims -= closedPorts > closedBefore ? 1 : 0;
         return answer;
     }
 
-    /** Whether there may be something to release. */
+    /** Whether there may be something to release. Also where the lock was taken: a node may have asked its leader twice. */
     boolean mayHaveAClaim() {
         return claims > 0;
     }

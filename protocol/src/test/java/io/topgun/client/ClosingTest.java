@@ -194,4 +194,19 @@ class ClosingTest {
             assertLost(write);
         }
     }
+
+    @Test
+    void shouldLeaveNoThreadForLong() throws Exception {
+        try (FramePeer peer = new FramePeer()) {
+            serve(peer, true);
+            CompletableFuture<Thread> listening = new CompletableFuture<>();
+            try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + peer.port())) {
+                LiveMap<Integer> map = client.getMap("numbers", Integer.class);
+                map.subscribe(changes -> listening.complete(Thread.currentThread()));
+                map.set("a", 1).join();
+                listening.join();
+            }
+            assertTrue(listening.join().join(Duration.ofSeconds(30)));
+        }
+    }
 }

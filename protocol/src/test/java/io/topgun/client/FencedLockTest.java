@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -301,17 +304,21 @@ class FencedLockTest {
         }
     }
 
-    /** Else each try would leave a thread that goes on for a lease. */
+    /** Else each try would leave one that goes on for a lease. */
     @Test
-    void shouldHaveNothingToReleaseWhereItWasTurnedAway() throws Exception {
+    void shouldLeaveNoThreadWhenAllPortsWereClosed() {
         first.die();
-        acquire(lock);
-        LockOwner owner = locks.owner(NAME);
-        assertEquals(LockAnswer.Kind.UNKNOWN, owner.acquire(0).kind());
-        assertEquals(LockAnswer.Kind.TAKEN, owner.acquire(0).kind());
-        assertFalse(owner.mayHaveAClaim());
-        assertEquals(LockAnswer.Kind.TAKEN, owner.acquire(1).kind());
-        assertTrue(owner.mayHaveAClaim());
+        second.die();
+        Set<Thread> before = threads();
+        assertEquals(
+                ErrorCode.NOT_PERSISTED, refusal(locks(LockNodes.TOKEN, 60_000).get(NAME)));
+        await().until(() -> before.containsAll(threads()));
+    }
+
+    private static Set<Thread> threads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("topgun-lock"))
+                .collect(Collectors.toSet());
     }
 
     @Test
