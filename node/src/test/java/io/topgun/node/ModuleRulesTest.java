@@ -48,7 +48,8 @@ class ModuleRulesTest {
                 .resideInAPackage(PROTOCOL)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(PROTOCOL, CRDT, "com.fasterxml.jackson..", "java..", "org.jspecify..")
+                .resideInAnyPackage(
+                        PROTOCOL, CRDT, "com.fasterxml.jackson..", "java..", "javax.net.ssl..", "org.jspecify..")
                 .check(OURS);
     }
 
