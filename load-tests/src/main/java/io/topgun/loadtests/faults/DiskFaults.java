@@ -82,6 +82,7 @@ final class DiskFaults {
     }
 
     void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        awaitLock(step);
         BadSyncs errors = BadSyncs.failing(node.pid());
         try {
             awaitTrouble(node, step);
@@ -103,6 +104,7 @@ final class DiskFaults {
         awaitLock(step);
     }
 
+    /** Before a fault, too, as the very first lock takes the disks of all nodes. */
     private void awaitLock(Schedule.Step step) throws InterruptedException {
         if (clients.wantLocks() && step.churn() == Schedule.Churn.NONE) {
             clients.awaitLock();
@@ -118,6 +120,7 @@ final class DiskFaults {
     }
 
     void stick(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        awaitLock(step);
         delaySyncs(node, FOR_EVER_MS, () -> {
             hold(STUCK_MS);
             requireEntries(node, step);
@@ -170,6 +173,7 @@ final class DiskFaults {
     }
 
     void fill(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        awaitLock(step);
         operator.kill(node);
         SmallDisk disk = new SmallDisk(node.disk(), bytes(node.data()));
         try {
