@@ -50,25 +50,28 @@ final class ClusterReads {
     /** An entry, which is none or one, of the first node that knows it. */
     CompletableFuture<List<Entry>> read(String map, String key) {
         String resource = "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key);
-        return ask(resource, System.nanoTime(), new ProtocolException(ErrorCode.NOT_PERSISTED, "Too many reads wait"))
+        return ask(
+                        resource,
+                        System.nanoTime(),
+                        () -> new ProtocolException(ErrorCode.NOT_PERSISTED, "Too many reads wait"))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(why(failure)));
     }
 
     /** Asks all nodes, one after another, and all again until it takes too long. */
-    private CompletableFuture<List<Entry>> ask(String resource, long startNanos, Throwable before) {
-        return enter().thenComposeAsync(turn -> askAll(resource, leftMs(startNanos), before), application)
+    private CompletableFuture<List<Entry>> ask(String resource, long startNanos, Supplier<Throwable> ifLate) {
+        return enter().thenComposeAsync(turn -> askAll(resource, leftMs(startNanos), ifLate), application)
                 .whenComplete((entry, failure) -> leave())
                 .exceptionallyComposeAsync(
                         failure -> leftMs(startNanos) > 0 && why(failure).code() == ErrorCode.NOT_PERSISTED
-                                ? ask(resource, startNanos, failure)
+                                ? ask(resource, startNanos, () -> failure)
                                 : CompletableFuture.failedFuture(failure),
                         CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, application));
     }
 
     /** Ends though the application never comes up with a token, as other reads wait for that end. */
-    private CompletableFuture<List<Entry>> askAll(String resource, long leftMs, Throwable before) {
+    private CompletableFuture<List<Entry>> askAll(String resource, long leftMs, Supplier<Throwable> ifLate) {
         return leftMs <= 0
-                ? CompletableFuture.failedFuture(before)
+                ? CompletableFuture.failedFuture(ifLate.get())
                 : CompletableFuture.supplyAsync(this::inOrder, application)
                         .thenComposeAsync(all -> ask(all, resource), application)
                         .orTimeout(leftMs + ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS);

@@ -140,7 +140,7 @@ final class LockOwner {
             closedPorts += e.getCause() instanceof ConnectException ? 1 : 0;
             return LockAnswer.unknown(node.getAuthority() + ": " + e.getCause());
         } catch (TimeoutException e) {
-            response.completeExceptionally(e);
+            response.completeExceptionally(e); // so that the next request takes a new connection
             return LockAnswer.unknown(node.getAuthority() + " has not answered within " + withinMs + " ms");
         } finally {
             response.cancel(true);
