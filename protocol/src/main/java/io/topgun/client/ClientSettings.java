@@ -1,10 +1,8 @@
 package io.topgun.client;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
@@ -13,7 +11,6 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Level;
-import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -56,6 +53,8 @@ public record ClientSettings(
                 .addModules(new Jdk8Module(), new JavaTimeModule())
                 // A time with an offset would be read as one of UTC.
                 .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                // A browser has one type for all numbers: its 1.5 would be read as 1, and written so.
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .build());
     }
 
@@ -75,6 +74,7 @@ public record ClientSettings(
     /**
      * With a copy of a mapper that reads objects with more fields than a type has, and writes those of {@code java.time} as texts of ISO
      * 8601. If it has {@code WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS} disabled, they are the numbers that it makes of them, as milliseconds.
+     * A point in time that is a whole number is read as milliseconds since 1970, as browsers have it, unless its format says seconds.
      *
      * @throws IllegalStateException if it is of a class of the application's own that does not override {@code copy}
      */
@@ -85,13 +85,7 @@ public record ClientSettings(
     private static ObjectMapper fitted(ObjectMapper mapper) {
         // Others, and later versions of an application, may write more.
         mapper.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-        // Nanoseconds since 1970 have more digits than a double keeps.
-        if (mapper.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-                && mapper.isEnabled(SerializationFeature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS)) {
-            mapper.configOverride(Date.class).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER)); // has none
-            mapper.disable(
-                    SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
-        }
+        Times.fit(mapper);
         return mapper;
     }
 

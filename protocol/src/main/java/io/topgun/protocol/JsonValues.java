@@ -130,6 +130,9 @@ public final class JsonValues {
 
     /** Of text, the nearest double. Who has a {@link BigDecimal} wants all of its digits, or to know. */
     private static double number(JsonParser parser) throws IOException {
+        if (parser.getNumberType() == JsonParser.NumberType.FLOAT) {
+            return widened(parser.getFloatValue());
+        }
         double number = parser.getDoubleValue();
         if (parser.getNumberType() == JsonParser.NumberType.BIG_DECIMAL
                 && Double.isFinite(number)
@@ -137,6 +140,12 @@ public final class JsonValues {
             throw invalid("Decimal of more digits than a double keeps: write it as a text");
         }
         return number;
+    }
+
+    /** By its digits, as in JSON: a cast makes 19.989999771118164 of 19.99. */
+    private static double widened(float number) {
+        double digits = Double.parseDouble(Float.toString(number));
+        return (float) digits == number ? digits : number;
     }
 
     private void array(JsonParser parser, CborWriter out, int depth) throws IOException {

@@ -217,6 +217,23 @@ class EntryCodecTest {
         assertEquals(ErrorCode.INVALID_VALUE, lost.code());
     }
 
+    /** Who sets what he has read would cut it off for everybody. */
+    @Test
+    void shouldNotReadAFractionAsAWholeNumber() {
+        assertEquals(Optional.of(5L), read(Long.class, set(5.0, Optional.empty())));
+        assertThrows(ProtocolException.class, () -> read(Place.class, set(Map.of("people", 1.5), Optional.empty())));
+    }
+
+    /** The digits that a browser shows, and that it writes. */
+    @Test
+    void shouldKeepOfAFloatTheDigitsThatItHas() {
+        assertEquals(Optional.of(19.99), read(Double.class, set(19.99f, Optional.empty())));
+        // Of the last one the digits are nearer to another float once they are a double.
+        for (float number : new float[] {19.99f, Float.MAX_VALUE, Float.MIN_VALUE, 7.038531E-26f}) {
+            assertEquals(Optional.of(number), read(Float.class, set(number, Optional.empty())));
+        }
+    }
+
     record Meeting(Instant at, Duration since) {}
 
     record Parcel(Optional<String> note, LocalDate due, OffsetDateTime at) {}

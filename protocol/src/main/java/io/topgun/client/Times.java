@@ -1,0 +1,96 @@
+package io.topgun.client;
+
+import static com.fasterxml.jackson.annotation.JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.DateTimeSerializerBase;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.Date;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fits what a mapper makes of times to the grid. By itself Jackson has them as seconds with nine decimals, which are more digits than a
+ * double keeps, and takes the milliseconds of a browser for seconds.
+ */
+final class Times {
+    private static final List<Class<?>> POINTS = List.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class);
+
+    private Times() {}
+
+    static void fit(ObjectMapper mapper) {
+        boolean writesSeconds = mapper.isEnabled(SerializationFeature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS);
+        if (writesSeconds) {
+            writeTexts(mapper);
+            // Not durations: these may still be written as seconds.
+            POINTS.forEach(type -> readMilliseconds(mapper.configOverride(type)));
+        } else {
+            mapper.disable(DeserializationFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS);
+        }
+        mapper.setConfig(mapper.getDeserializationConfig()
+                .with(AnnotationIntrospectorPair.create(
+                        mapper.getDeserializationConfig().getAnnotationIntrospector(), new Seconds(writesSeconds))));
+    }
+
+    private static void writeTexts(ObjectMapper mapper) {
+        if (mapper.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)) {
+            mapper.disable(
+                    SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
+            mapper.registerModule(new SimpleModule().setSerializerModifier(new DatesStayNumbers()));
+        }
+    }
+
+    private static void readMilliseconds(MutableConfigOverride type) {
+        if (type.getFormat() == null) {
+            type.setFormat(JsonFormat.Value.empty().withoutFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS));
+        }
+    }
+
+    /** They have no nanoseconds, and the text of a day of SQL is written in one zone and read in another. The format of a field counts. */
+    private static final class DatesStayNumbers extends BeanSerializerModifier {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonSerializer<?> modifySerializer(
+                SerializationConfig config, BeanDescription type, JsonSerializer<?> serializer) {
+            return serializer instanceof DateTimeSerializerBase<?> dates
+                            && type.getType().isTypeOrSubTypeOf(Date.class)
+                    ? dates.withFormat(true, null)
+                    : serializer;
+        }
+    }
+
+    /** A field that is written as seconds with decimals is read so without them, too: the grid keeps none that are zero. */
+    private static final class Seconds extends NopAnnotationIntrospector {
+        private static final long serialVersionUID = 1;
+
+        private final boolean isOfEveryNumber;
+
+        Seconds(boolean isOfEveryNumber) {
+            this.isOfEveryNumber = isOfEveryNumber;
+        }
+
+        @Override
+        public JsonFormat.@Nullable Value findFormat(Annotated field) {
+            JsonFormat format = field.getAnnotation(JsonFormat.class);
+            JsonFormat.Shape shape = format == null ? JsonFormat.Shape.ANY : format.shape();
+            return shape == JsonFormat.Shape.NUMBER_FLOAT || (shape == JsonFormat.Shape.NUMBER && isOfEveryNumber)
+                    ? JsonFormat.Value.empty().withFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS)
+                    : null;
+        }
+    }
+}
