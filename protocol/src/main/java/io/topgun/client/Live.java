@@ -44,6 +44,11 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
     /** What a cell holds. Throws a {@link ProtocolException} if that is not of this map's type. */
     abstract Optional<V> read(Cell cell);
 
+    /** The same without the parts that are not of this map's type, where it has parts. */
+    Optional<V> readPart(Cell cell, Consumer<ProtocolException> leftOut) {
+        return read(cell);
+    }
+
     public final String name() {
         return replica.name();
     }
@@ -96,7 +101,8 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
      * Has a listener told of what changes from now on, by whomever. It is called on a thread that is not the application's, with what
      * several writes did together if they come faster than it returns. All listeners of a client, of whichever map, are called one after
      * the other: a slow one holds up the others, and one that waits for what another does waits forever. So who passes changes on, as by
-     * Server-Sent Events, does that on a thread for each receiver: one that does not read would hold up all of them.
+     * Server-Sent Events, does that on a thread for each receiver: one that does not read would hold up all of them. Of an entry
+     * that has become one of another type only the log is told.
      *
      * @return what ends it
      */
@@ -117,10 +123,11 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /** What a key holds; empty if that is of another type: one that others have written so keeps nobody from the rest. */
     private Optional<Change<V>> readable(String key, Optional<Cell> cell) {
+        Consumer<ProtocolException> leftOut = why -> replica.map().leftOut(key, why, replica.nowMs());
         try {
-            return Optional.of(new Change<>(key, cell.flatMap(this::read)));
+            return Optional.of(new Change<>(key, cell.flatMap(whole -> readPart(whole, leftOut))));
         } catch (ProtocolException e) {
-            replica.map().leftOut(key, e, replica.nowMs());
+            leftOut.accept(e);
             return Optional.empty();
         }
     }

@@ -10,10 +10,13 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -38,7 +41,7 @@ public final class LiveOrMap<T> extends Live<List<T>> {
     /**
      * The values under a key, the oldest first; empty if there are none.
      *
-     * @throws ProtocolException if one is not of this map's type
+     * @throws ProtocolException if one is not of this map's type; {@link #entries} and listeners get the others
      */
     public List<T> get(String key) {
         return replica.visible(key).flatMap(this::read).orElse(List.of());
@@ -61,7 +64,11 @@ public final class LiveOrMap<T> extends Live<List<T>> {
     public CompletableFuture<Level> remove(String key, T value) {
         return attempt(key, () -> {
             byte[] bytes = codec.write(value, client.limits());
-            return remove(key, own -> Arrays.equals(own, bytes) || isRead(own, value));
+            // Beans and records with arrays equal nothing that is read.
+            Predicate<T> isSame = isRead(bytes, value::equals)
+                    ? value::equals
+                    : read -> value.equals(read) || Arrays.equals(codec.write(read, client.limits()), bytes);
+            return remove(key, own -> Arrays.equals(own, bytes) || isRead(own, isSame));
         });
     }
 
@@ -96,9 +103,9 @@ public final class LiveOrMap<T> extends Live<List<T>> {
     }
 
     /** Others may have written it with fields that this type lacks, or without some that it has. */
-    private boolean isRead(byte[] bytes, T value) {
+    private boolean isRead(byte[] bytes, Predicate<T> isSame) {
         try {
-            return codec.read(bytes).filter(value::equals).isPresent();
+            return codec.read(bytes).filter(isSame).isPresent();
         } catch (ProtocolException e) {
             return false;
         }
@@ -106,11 +113,24 @@ public final class LiveOrMap<T> extends Live<List<T>> {
 
     @Override
     Optional<List<T>> read(Cell cell) {
-        return cell instanceof OrCell set
-                ? Optional.of(set.values().stream()
-                        .flatMap(value -> codec.read(value).stream())
-                        .distinct()
-                        .toList())
-                : Optional.empty();
+        return readPart(cell, unfit -> {
+            throw unfit;
+        });
+    }
+
+    @Override
+    Optional<List<T>> readPart(Cell cell, Consumer<ProtocolException> leftOut) {
+        if (!(cell instanceof OrCell set)) {
+            return Optional.empty();
+        }
+        Set<T> values = new LinkedHashSet<>();
+        for (byte[] value : set.values()) {
+            try {
+                codec.read(value).ifPresent(values::add);
+            } catch (ProtocolException e) {
+                leftOut.accept(e);
+            }
+        }
+        return values.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(values));
     }
 }

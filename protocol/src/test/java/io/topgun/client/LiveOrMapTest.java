@@ -83,6 +83,45 @@ class LiveOrMapTest {
                         Duration.ofSeconds(10), () -> labels.get("a").size()));
     }
 
+    enum Role {
+        ADMIN,
+        USER
+    }
+
+    /** As one that a later version of a page has added. Who follows the set must hear of a right that is taken away. */
+    @Test
+    void shouldGiveAndTellTheOtherValuesWhenOneIsOfAnotherType() throws Exception {
+        LiveOrMap<Role> roles = new LiveOrMap<>(labels.replica, Role.class, client);
+        List.of("ADMIN", "AUDITOR").forEach(role -> write(labels.add("ada", role)));
+        assertEquals(
+                List.of(Map.entry("ada", List.of(Role.ADMIN))), roles.entries().toList());
+        assertThrows(ProtocolException.class, () -> roles.get("ada"));
+
+        CompletableFuture<Void> gone = new CompletableFuture<>();
+        roles.subscribe(changes ->
+                changes.stream().filter(change -> change.value().isEmpty()).forEach(change -> gone.complete(null)));
+        write(labels.remove("ada", "ADMIN"));
+
+        gone.get(10, TimeUnit.SECONDS);
+        assertEquals(List.of(), roles.entries().toList());
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // so it equals no other
+    record Attachment(byte[] hash, @Nullable String note) {}
+
+    @Test
+    void shouldRemoveWhatWasReadThoughItEqualsNothingAndOthersHaveLeftOutAField() {
+        LiveOrMap<Attachment> files = new LiveOrMap<>(labels.replica, Attachment.class, client);
+        write(labels.add("a", Map.of("hash", new byte[] {1})));
+        write(labels.add("a", Map.of("hash", new byte[] {2})));
+
+        write(files.remove("a", files.get("a").getFirst()));
+
+        assertEquals(
+                List.of(2),
+                files.get("a").stream().map(file -> (int) file.hash()[0]).toList());
+    }
+
     @Test
     void shouldRemoveWhatIsEqualInWhateverForm() {
         Map<String, Object> other = new LinkedHashMap<>(); // in another order
