@@ -129,9 +129,10 @@ public final class WireClient implements AutoCloseable {
     private void answer(byte[] ping) {
         pong = WebSocket.frame(WebSocket.PONG, ping, ping.length);
         if (isPongDue.compareAndSet(false, true)) {
+            CompletableFuture<Void> sent = new CompletableFuture<>(); // here, where no heap for it ends the connection
             writer.execute(() -> {
                 isPongDue.set(false);
-                write(pong, false, new CompletableFuture<>());
+                write(pong, false, sent);
             });
         }
     }
