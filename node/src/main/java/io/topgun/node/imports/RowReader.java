@@ -13,22 +13,18 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The rows of a JSON array, if the first byte that is not a space is a bracket, else of JSON Lines. A
+ * The rows of a JSON array, if the file begins with a bracket, else of JSON Lines. A
  * row with a value we cannot hold is told and stepped over; behind broken JSON there is nothing more.
  */
 final class RowReader {
-    private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
-
     private final JsonParser parser;
     private final Limits limits;
     private final JsonValues values;
-    private final boolean array;
     private final boolean isExported;
+    private boolean array;
     private boolean ended;
 
     /** A row of the file. */
@@ -45,32 +41,12 @@ final class RowReader {
         this.limits = limits;
         this.isExported = isExported;
         this.values = new JsonValues(limits);
-        PushbackInputStream start = new PushbackInputStream(in, BYTE_ORDER_MARK.length);
-        this.array = firstByte(start) == '[';
         // A name within a value is bounded by nothing but the value, and the parser cannot go on behind one that it
         // refuses.
         StreamReadConstraints names = StreamReadConstraints.builder()
                 .maxNameLength(StreamReadConstraints.DEFAULT_MAX_STRING_LEN)
                 .build();
-        this.parser = JsonFactory.builder().streamReadConstraints(names).build().createParser(start);
-        if (array) {
-            parser.nextToken();
-        }
-    }
-
-    private static int firstByte(PushbackInputStream in) throws IOException {
-        byte[] mark = in.readNBytes(BYTE_ORDER_MARK.length);
-        if (!Arrays.equals(mark, BYTE_ORDER_MARK)) {
-            in.unread(mark);
-        }
-        int next = in.read();
-        while (next == ' ' || next == '\t' || next == '\n' || next == '\r') {
-            next = in.read();
-        }
-        if (next >= 0) {
-            in.unread(next);
-        }
-        return next;
+        this.parser = JsonFactory.builder().streamReadConstraints(names).build().createParser(in);
     }
 
     Limits limits() {
@@ -83,7 +59,12 @@ final class RowReader {
             return Optional.empty();
         }
         try {
+            boolean isFirst = !parser.hasCurrentToken();
             JsonToken token = parser.nextToken();
+            if (isFirst && token == JsonToken.START_ARRAY) {
+                array = true;
+                token = parser.nextToken();
+            }
             if (token == null && array) {
                 return broken("the file ends before its array does");
             }

@@ -7,6 +7,7 @@ import io.topgun.protocol.CborReader;
 import io.topgun.protocol.Limits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,14 @@ class RowReaderTest {
     void shouldStepOverAByteOrderMark() throws IOException {
         assertEquals(List.of("1"), rows("\ufeff[1]"));
         assertEquals(List.of("{a=1}"), rows("\ufeff{\"a\": 1}\n"));
+    }
+
+    /** As Windows PowerShell writes its files. */
+    @Test
+    void shouldReadUtf16() throws IOException {
+        assertEquals(
+                List.of("{a=\u00e4}", "2"), rows("\ufeff[{\"a\": \"\u00e4\"}, 2]", StandardCharsets.UTF_16LE, false));
+        assertEquals(List.of("1", "2"), rows("\ufeff1\r\n2", StandardCharsets.UTF_16LE, false));
     }
 
     @Test
@@ -103,16 +112,16 @@ class RowReaderTest {
     }
 
     private static List<String> rows(String text) throws IOException {
-        return rows(text, false);
+        return rows(text, StandardCharsets.UTF_8, false);
     }
 
     private static List<String> exported(String text) throws IOException {
-        return rows(text, true);
+        return rows(text, StandardCharsets.UTF_8, true);
     }
 
-    private static List<String> rows(String text, boolean isExported) throws IOException {
-        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        RowReader reader = new RowReader(new ByteArrayInputStream(utf8), Limits.defaults(), isExported);
+    private static List<String> rows(String text, Charset charset, boolean isExported) throws IOException {
+        RowReader reader =
+                new RowReader(new ByteArrayInputStream(text.getBytes(charset)), Limits.defaults(), isExported);
         List<String> rows = new ArrayList<>();
         for (Optional<RowReader.Row> row = reader.next(); row.isPresent(); row = reader.next()) {
             rows.add(
