@@ -1,14 +1,21 @@
 package io.topgun.node.access;
 
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import com.nimbusds.jose.util.ResourceRetriever;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.settings.SettingsException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -65,9 +72,9 @@ final class SigningKeys {
     static SigningKeys at(String place) {
         if (!isAddress(place)) {
             Path file = Path.of(place);
-            SigningKeys keys = new SigningKeys(() -> JWKSet.load(file.toFile()), NodeClock::awakeMs);
+            SigningKeys keys = new SigningKeys(() -> parse(Files.readString(file)), NodeClock::awakeMs);
             keys.look();
-            if (keys.keys == null) {
+            if (keys.now().isEmpty()) {
                 throw new SettingsException(
                         "Invalid setting: topgun.auth.jwt.keys, " + file + ", is no file with a JWK set");
             }
@@ -80,8 +87,26 @@ final class SigningKeys {
             throw new SettingsException("Invalid setting: topgun.auth.jwt.keys is " + place
                     + ", not https: whoever is on the way could give keys of his own");
         }
+        ResourceRetriever http = new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, BYTES_MAX);
         return new SigningKeys(
-                () -> JWKSet.load(address.toURL(), TIMEOUT_MS, TIMEOUT_MS, BYTES_MAX), NodeClock::awakeMs);
+                () -> parse(http.retrieveResource(address.toURL()).getContent()), NodeClock::awakeMs);
+    }
+
+    /** Without the keys that cannot be read (RFC 7517, 5): Nimbus would refuse all for one, as of a curve that it does not know. */
+    private static JWKSet parse(String json) throws ParseException {
+        Map<String, Object>[] all = JSONObjectUtils.getJSONObjectArray(JSONObjectUtils.parse(json), "keys");
+        if (all == null) {
+            throw new ParseException("No member keys", 0);
+        }
+        List<JWK> keys = new ArrayList<>();
+        for (int i = 0; i < all.length; i++) {
+            try {
+                keys.add(JWK.parse(all[i]));
+            } catch (ParseException | RuntimeException e) {
+                LOG.warn("Key {} of topgun.auth.jwt.keys is left out: {}", i + 1, e.toString());
+            }
+        }
+        return new JWKSet(keys);
     }
 
     static boolean isAddress(String place) {

@@ -18,6 +18,8 @@ import com.nimbusds.jwt.SignedJWT;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SignedTokensTest {
     private final Instant soon = Instant.now().plus(Duration.ofMinutes(5));
@@ -157,6 +160,21 @@ class SignedTokensTest {
             nowMs.addAndGet(10_000);
             return tokens.judge(token) instanceof Access.Entry.Granted;
         });
+    }
+
+    /** RFC 7517, 5: what a provider publishes for others must not cost all keys. */
+    @Test
+    void shouldStepOverKeysThatItCannotRead(@TempDir Path directory) throws Exception {
+        String odd = "{\"kty\":\"OKP\",\"crv\":\"Bls12381G2\",\"x\":\"AA\"}, {\"kty\":\"RSA\"}, {}";
+        Path file = directory.resolve("keys.json");
+        Files.writeString(
+                file, "{\"keys\":[" + odd + "," + issuer.keys().getKeys().getFirst() + "]}");
+        SigningKeys some = SigningKeys.at(file.toString());
+        assertEquals(issuer.keys().getKeys(), some.now().getKeys());
+
+        Files.writeString(file, "{\"keys\":[" + odd + "]}");
+        some.look();
+        assertEquals(List.of(), some.now().getKeys(), "the one that was withdrawn is trusted no more");
     }
 
     @Test
