@@ -1,6 +1,8 @@
 package io.topgun.node.cluster;
 
 import io.topgun.node.files.TextFile;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -54,8 +56,15 @@ public final class Seeds {
 
     /** The first where it is not known: then what any other node has kept counts for more. */
     private static long generation(Path file) {
-        String text = String.join("", TextFile.read(file));
-        return text.matches("[1-9][0-9]{0,17}") ? Long.parseLong(text) : 1;
+        try {
+            String text = String.join("", TextFile.read(file));
+            return text.matches("[1-9][0-9]{0,17}") ? Long.parseLong(text) : 1;
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof CharacterCodingException) {
+                return 1;
+            }
+            throw e;
+        }
     }
 
     /** Whether this node has been in a cluster, or has met one. */

@@ -74,6 +74,13 @@ class SeedsTest {
     }
 
     @Test
+    void shouldTakeAGenerationThatIsNoTextForTheFirst() throws IOException {
+        seeds().keep(members(SELF, SECOND), true);
+        Files.write(directory.resolve("members-generation"), new byte[] {(byte) 0xff});
+        assertEquals(1, seeds().kept().generation());
+    }
+
+    @Test
     void shouldForgetAMemberThatIsGone() {
         seeds().keep(members(SELF, SECOND, THIRD), true);
         seeds().keep(members(SELF, THIRD), true);
