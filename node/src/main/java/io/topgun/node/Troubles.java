@@ -133,8 +133,8 @@ final class Troubles {
         if (told == Kind.BROKEN_DISK) {
             // What it has is made anew elsewhere; until it is started again others do not count on it.
             LOG.error(
-                    "This node takes no writes: {}. If its disk is full, make room, then start it again. Else it may not start"
-                            + " again: first try to export what no other node has",
+                    "This node takes no writes: {}. If its disk is full, make room, then start it again; if those of"
+                            + " others are too, stop all before that. Else it may not start again: first try to export what no other node has",
                     trouble.why());
             directory.leave();
         }

@@ -148,6 +148,15 @@ public final class Room {
         return isAmple() || space(node).isFor(partition, capacity(node));
     }
 
+    /**
+     * Whether a partition can do without a replica for which there is no memory: a node whose disk has failed has it live, and stays. Else,
+     * where all disks were full, the first node that is started again would get all partitions.
+     */
+    public boolean canWait(int partition) {
+        return view.nodes().stream()
+                .anyMatch(node -> node.hasFailed() && node.replicas().of(partition) == ReplicaState.LIVE);
+    }
+
     /** Counts up to so many more replicas of a partition on some nodes: where it is counted already, then where most is left. */
     public void take(int partition, int count, List<NodeInfo> nodes) {
         take(partition, count, nodes, Space::capacity);

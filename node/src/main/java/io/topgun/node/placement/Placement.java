@@ -108,8 +108,8 @@ final class Placement {
         return surplus;
     }
 
-    /** Which node gives up which slot of a partition; among equally full ones the one that ranks it lowest. */
-    private static Map.Entry<String, Slot> firstToGo(
+    /** Which node gives up which slot of a partition: first one that has too little memory; among equally full ones the one that ranks it lowest. */
+    private Map.Entry<String, Slot> firstToGo(
             int partition, Map<String, Set<Slot>> held, Set<Slot> ended, Map<String, Integer> sizes) {
         Map<String, Slot> siblings = new HashMap<>();
         held.forEach((node, slots) ->
@@ -117,6 +117,8 @@ final class Placement {
         return Collections.max(
                 siblings.entrySet(),
                 Comparator.comparing((Map.Entry<String, Slot> node) -> ended.contains(node.getValue()))
+                        .thenComparing(
+                                node -> sizes.getOrDefault(node.getKey(), 0) > capacity.applyAsInt(node.getKey()))
                         .thenComparingInt(node -> sizes.getOrDefault(node.getKey(), 0))
                         .thenComparingLong(node -> -rank(node.getKey(), partition)));
     }

@@ -272,7 +272,8 @@ public final class Vacancies implements Demand {
         List<NodeInfo> hosts = staying.stream()
                 .filter(node -> isOpen.test(node) && room.isFor(node, partition))
                 .toList();
-        int count = missing(partition, Math.max(hosts.size(), Math.min(1, staying.size())), staying, isOpen, slots);
+        int forced = staying.isEmpty() || room.canWait(partition) ? 0 : 1;
+        int count = missing(partition, Math.max(hosts.size(), forced), staying, isOpen, slots);
         room.take(
                 partition,
                 count,

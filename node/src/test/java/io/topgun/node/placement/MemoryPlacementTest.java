@@ -57,6 +57,8 @@ class MemoryPlacementTest {
         final Map<Integer, Slot> slots = new HashMap<>();
         final Map<Integer, ReplicaState> disk = new HashMap<>();
         int held;
+        /** Whether its disk takes no writes: it counts as leaving, and stays. */
+        boolean hasFailed;
 
         Machine(int number, int capacity) {
             this.number = number;
@@ -67,9 +69,10 @@ class MemoryPlacementTest {
             String letters = IntStream.range(0, Partitions.COUNT)
                     .mapToObj(partition -> String.valueOf(state(partition).letter()))
                     .collect(Collectors.joining());
-            return new NodeInfo(
-                            new NodeId(SeenNodes.address(number), 1), number, 1, "", true, false, new Replicas(letters))
-                    .with(new Memory(usableBytes, slots.isEmpty() && held == 0 ? 0 : replicaBytes, held));
+            NodeId id = new NodeId(SeenNodes.address(number), 1);
+            Memory memory = new Memory(usableBytes, slots.isEmpty() && held == 0 ? 0 : replicaBytes, held);
+            String fault = hasFailed ? "no space left" : "";
+            return new NodeInfo(id, number, 1, "", true, hasFailed, false, memory, fault, new Replicas(letters));
         }
 
         ReplicaState state(int partition) {
@@ -83,6 +86,7 @@ class MemoryPlacementTest {
             held = slots.size();
             slots.keySet().forEach(partition -> disk.put(partition, left));
             slots.clear();
+            hasFailed = false;
         }
     }
 
@@ -215,6 +219,33 @@ class MemoryPlacementTest {
         lose(5, 6);
 
         assertTrue(sizes().getFirst() <= 60, sizes()::toString);
+    }
+
+    @Test
+    void shouldHaveASmallNodeGiveBackWhatIsSpareWhenTheLostAreBack() {
+        start(271, 2, 3, 4);
+        start(50, 1);
+        List<Machine> lost = lose(3, 4);
+        assertTrue(sizes().getFirst() > 55, sizes()::toString);
+
+        lost.forEach(this::bringBack);
+
+        assertEquals(0, withFewerThan(3));
+        assertEquals(50, sizes().getFirst());
+    }
+
+    @Test
+    void shouldNotOverfillTheFirstThatIsStartedAgainWhenAllDisksWereFull() {
+        start(180, 1, 2, 3, 4, 5);
+        up.values().forEach(machine -> machine.hasFailed = true);
+        settle();
+
+        for (Machine machine : List.copyOf(up.values())) {
+            bringBack(machine);
+            assertTrue(sizes().stream().allMatch(size -> size <= 180 * 8 / 7 + 2), sizes()::toString);
+        }
+
+        assertEquals(Set.of(162, 163), Set.copyOf(sizes()));
     }
 
     @Test
