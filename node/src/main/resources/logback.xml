@@ -4,7 +4,8 @@
     <filter class="io.topgun.node.RepeatedWarnings"/>
     <filter class="io.topgun.node.OwnSerializerWarning"/>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} %msg%n%ex{short}</pattern>
+      <!-- So many frames of each cause: the first are as a rule the JDK's, the last always an actor's or an event loop's. -->
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} %msg%n%ex{12}</pattern>
     </encoder>
   </appender>
   <!-- That a node does not answer is told by its address and once (MemberNews). -->

@@ -1,5 +1,6 @@
 package io.topgun.node;
 
+import ch.qos.logback.classic.Level;
 import com.typesafe.config.ConfigException;
 import io.topgun.node.commands.BackupCommand;
 import io.topgun.node.commands.ClusterCommand;
@@ -74,7 +75,18 @@ public final class Main {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
+    /** Logback takes a word that it does not know for DEBUG, at which a node spends its time on its log. */
+    private static void checkLogLevels() {
+        for (String variable : List.of("TOPGUN_LOG", "TOPGUN_PEKKO_LOG", "TOPGUN_RATIS_LOG")) {
+            String level = System.getenv(variable);
+            if (level != null && Level.toLevel(level, null) == null) {
+                refuse(variable + "=" + level + " is no level: take OFF, ERROR, WARN, INFO, DEBUG or TRACE");
+            }
+        }
+    }
+
     private static void start(String[] args) {
+        checkLogLevels();
         Outlet.install();
         Ending.watchThreads();
         forgetAddressesSoon();

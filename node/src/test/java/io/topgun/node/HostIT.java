@@ -45,6 +45,16 @@ class HostIT {
         }
     }
 
+    /** Logback would take these for DEBUG, and write several lines for each write. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TOPGUN_PEKKO_LOG=WARNING", "TOPGUN_LOG="})
+    void shouldRefuseALevelOfTheLogThatThereIsNot(String variable) throws Exception {
+        try (NodeProcess node = inShell("export " + variable + "; exec \"$@\" start --port 0 --data data")) {
+            assertEquals(2, node.exitCode(60));
+            assertTrue(node.output().contains(variable + " is no level"), node.output());
+        }
+    }
+
     @Test
     @Tag("slow")
     void shouldMakeItsDataDirectoryThoughTheStoreIsElsewhere() throws Exception {
