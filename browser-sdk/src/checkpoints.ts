@@ -1,6 +1,6 @@
 import { encodeBlock } from './block-codec.ts';
 import type { HybridClock } from './clock.ts';
-import { TopGunError } from './error.ts';
+import { storageFailed, type TopGunError } from './error.ts';
 import type { Replica } from './replica.ts';
 import type { OpName, Store, StoredSlice } from './store.ts';
 import { peek } from './unread-fields.ts';
@@ -64,8 +64,7 @@ export class Checkpoints {
     this.#touchedMs = performance.now();
     if (this.#timer !== undefined) return;
     const isFilling =
-      this.#settings.isLive() &&
-      Array.from(this.#settings.replicas()).some((it) => it.status === 'local');
+      this.#settings.isLive() && [...this.#settings.replicas()].some((it) => it.status === 'local');
     this.#dueMs = this.#touchedMs + (isFilling ? FILLING_LATEST_MS : LATEST_MS);
     this.#saveIn(QUIET_MS);
   }
@@ -116,7 +115,7 @@ export class Checkpoints {
       await store.commit({ slices, settled, clockMs, isRewound: clock.isRewound });
       this.#settings.onError(undefined);
     } catch (error) {
-      this.#settings.onError(new TopGunError('STORAGE_FAILED', String(error)));
+      this.#settings.onError(storageFailed(error));
       // Chromium counts what a transaction writes and not what it frees: an outbox that has filled the disk would stay.
       // The server sends again what these made, as the positions stay, too.
       const isFull = (error as Error).name === 'QuotaExceededError';

@@ -58,6 +58,10 @@ export function invalidValue(text: string): TopGunError {
   return new TopGunError('INVALID_VALUE', text);
 }
 
+export function storageFailed(cause: unknown): TopGunError {
+  return new TopGunError('STORAGE_FAILED', String(cause));
+}
+
 export function isWireCode(code: string): code is WireCode {
   return (WIRE_CODES as readonly string[]).includes(code);
 }

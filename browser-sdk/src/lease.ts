@@ -12,28 +12,19 @@ export interface Leases {
  * by heartbeats; outside of browsers within this process.
  */
 export function leases(): Leases {
-  const locks = globalThis.navigator?.locks;
-  if (locks !== undefined) return new WebLeases(locks);
+  if (globalThis.navigator?.locks) return { take: takeLock };
   if (globalThis.window?.localStorage === undefined) return inProcess;
-  return new HeartbeatLeases(globalThis.window.localStorage, Date.now);
+  return new HeartbeatLeases(window.localStorage, Date.now);
 }
 
-class WebLeases implements Leases {
-  readonly #locks: LockManager;
-
-  constructor(locks: LockManager) {
-    this.#locks = locks;
-  }
-
-  take(name: string): Promise<(() => void) | undefined> {
-    return new Promise((resolve, reject) => {
-      const held = async (lock: Lock | null): Promise<void> => {
-        if (lock === null) resolve(undefined);
-        else await new Promise<void>(resolve);
-      };
-      this.#locks.request(name, { ifAvailable: true }, held).catch(reject);
-    });
-  }
+function takeLock(name: string): Promise<(() => void) | undefined> {
+  return new Promise((resolve, reject) => {
+    const held = async (lock: Lock | null): Promise<void> => {
+      if (lock === null) resolve(undefined);
+      else await new Promise<void>(resolve);
+    };
+    navigator.locks.request(name, { ifAvailable: true }, held).catch(reject);
+  });
 }
 
 const BEAT_EVERY_MS = 10_000;

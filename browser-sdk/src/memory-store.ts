@@ -10,7 +10,7 @@ import {
 /** A store that lives as long as its object. Clients that are given the same one share it. */
 export class MemoryStore implements Store {
   readonly #ops: Map<string, StoredOp> = new Map();
-  readonly #slices: Map<string, Map<number, StoredSlice>> = new Map();
+  readonly #slices: Map<string, StoredSlice> = new Map();
   #clockMs = 0;
 
   async open(): Promise<number> {
@@ -31,17 +31,13 @@ export class MemoryStore implements Store {
   }
 
   async readMap(map: string): Promise<readonly StoredSlice[]> {
-    return [...(this.#slices.get(map)?.values() ?? [])];
+    return [...this.#slices.values()].filter((slice) => slice.map === map);
   }
 
   async commit(checkpoint: Checkpoint): Promise<void> {
     for (const slice of checkpoint.slices) {
-      let slices = this.#slices.get(slice.map);
-      if (slices === undefined) {
-        slices = new Map();
-        this.#slices.set(slice.map, slices);
-      }
-      if (mayReplace(slice, slices.get(slice.partition))) slices.set(slice.partition, slice);
+      const name = `${slice.map} ${slice.partition}`;
+      if (mayReplace(slice, this.#slices.get(name))) this.#slices.set(name, slice);
     }
     for (const op of checkpoint.settled) this.#ops.delete(keyOf(op));
     if (checkpoint.isRewound || this.#clockMs < checkpoint.clockMs)

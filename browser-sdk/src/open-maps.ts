@@ -1,7 +1,7 @@
 import type { Live } from './api.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import type { HybridClock } from './clock.ts';
-import { TopGunError } from './error.ts';
+import { storageFailed, TopGunError } from './error.ts';
 import { isReadName, type Limits } from './limits.ts';
 import { loadKept } from './loading.ts';
 import type { MapKind } from './map-kind.ts';
@@ -152,7 +152,7 @@ export class OpenMaps {
       await loadKept(await store, replica, clock);
     } catch (error) {
       // What cannot be read is asked for again, as it has no position.
-      onError(new TopGunError('STORAGE_FAILED', String(error)));
+      onError(storageFailed(error));
     }
     // With what the page before had not sent: else what is set where nothing seems to be would replace it.
     await adopted();

@@ -1,5 +1,5 @@
 import type { Client, ClientOptions } from './api.ts';
-import { TopGunError } from './error.ts';
+import { storageFailed, type TopGunError } from './error.ts';
 import { IndexedDbStore } from './indexeddb-store.ts';
 import { leases } from './lease.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -64,7 +64,7 @@ export class Storage {
     const isFirst = !this.#hasLooked;
     this.#hasLooked = true;
     const failed = (error: unknown): void => {
-      this.#onError(new TopGunError('STORAGE_FAILED', String(error)));
+      this.#onError(storageFailed(error));
     };
     try {
       for (const writer of await store.writers()) {
@@ -103,7 +103,7 @@ export class Storage {
     try {
       await (await this.store).forget?.();
     } catch (error) {
-      throw new TopGunError('STORAGE_FAILED', String(error));
+      throw storageFailed(error);
     }
     this.#onDeleted();
   }
@@ -122,7 +122,7 @@ export class Storage {
       return await this.#openAs(isCustom ? 'custom' : 'indexeddb', store);
     } catch (error) {
       // As a browser in private mode, which has IndexedDB and refuses to open it.
-      this.#failure = new TopGunError('STORAGE_FAILED', String(error));
+      this.#failure = storageFailed(error);
       this.#kind = isCustom ? 'custom' : 'memory';
       this.#onError(this.#failure);
       return unopened(store, this.#failure);
