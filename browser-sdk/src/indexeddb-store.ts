@@ -19,6 +19,9 @@ const ANSWER_WITHIN_MS = 30_000;
 const HURRIED_ANSWER_WITHIN_MS = 500;
 const STEPS = 10;
 
+/** A writer and an id, or a map and a partition. */
+type Key = [string, number];
+
 /** The store of a browser. Every tab of one origin that uses the same name shares it. */
 export class IndexedDbStore implements Store {
   readonly #name: string;
@@ -31,6 +34,7 @@ export class IndexedDbStore implements Store {
   #channel: BroadcastChannel | undefined;
   /** What is being stored and not left in another way. */
   readonly #storing: Set<readonly StoredOp[]> = new Set();
+  /** That of the last checkpoint; it may be over. */
   #saving: IDBTransaction | undefined;
   #outboxWithinMs = ANSWER_WITHIN_MS;
 
@@ -112,19 +116,44 @@ export class IndexedDbStore implements Store {
 
   async writers(): Promise<readonly string[]> {
     const keys = await this.#hurry(this.#read(OUTBOX, (outbox) => outbox.getAllKeys()));
-    return [...new Set(keys.map((key) => (key as [string, number])[0]))];
+    return [...new Set(keys.map((key) => (key as Key)[0]))];
   }
 
   readOps(writer: string): Promise<readonly StoredOp[]> {
-    return this.#hurry(this.#read(OUTBOX, (outbox) => outbox.getAll(under(writer))));
+    // Without a cell it is told as refused.
+    const lost = ([, id]: Key): StoredOp[] => [
+      { writer, id, map: '', key: '', at: 0, cell: new Uint8Array() },
+    ];
+    return this.#hurry(this.#readAll(OUTBOX, under(writer), lost));
   }
 
   readMap(map: string): Promise<readonly StoredSlice[]> {
-    return inTime(this.#read(SLICES, (slices) => slices.getAll(under(map))));
+    return inTime(this.#readAll(SLICES, under(map), () => []));
+  }
+
+  /**
+   * Browsers keep a large value in a file of its own, which a power failure or a cleaner of disks may take. That fails the request for all
+   * records: then each is asked for, and `lost` gives what stands for that one.
+   */
+  async #readAll<T>(name: string, keys: IDBKeyRange | Key, lost: (key: Key) => T[]): Promise<T[]> {
+    try {
+      return await this.#read(name, (store) => store.getAll(keys));
+    } catch (error) {
+      if ((error as Error).name !== 'NotReadableError') throw error;
+      if (Array.isArray(keys)) {
+        // Chromium aborts each transaction that reads it: no checkpoint would pass any more.
+        write(await this.#connect(), [name], 'relaxed')
+          .objectStore(name)
+          .delete(keys);
+        return lost(keys);
+      }
+      const each = (await this.#read(name, (store) => store.getAllKeys(keys))) as Key[];
+      return (await Promise.all(each.map((key) => this.#readAll(name, key, lost)))).flat();
+    }
   }
 
   async #read<T>(name: string, ask: (store: IDBObjectStore) => IDBRequest<T>): Promise<T> {
-    return await settled(ask((await this.#connect()).transaction(name).objectStore(name)));
+    return settled(ask((await this.#connect()).transaction(name).objectStore(name)));
   }
 
   /** Relaxed: what a power failure takes back, the server sends again from the older position. */
@@ -151,7 +180,6 @@ export class IndexedDbStore implements Store {
       await completed(transaction);
     } finally {
       abort(transaction);
-      this.#saving = undefined;
     }
     // Apart from the slices: a write that waits for them is lost if the page goes. What is not deleted is only sent again.
     const settling = write(database, [OUTBOX], 'relaxed');
@@ -197,8 +225,7 @@ export class IndexedDbStore implements Store {
   /** The connection, made anew if the browser has closed it, as when the site's data was deleted. */
   async #connect(): Promise<IDBDatabase> {
     if (this.#users === 0 || this.#isForgotten) throw new Error('the store is not open');
-    const known = this.#database;
-    if (known !== undefined) return await known;
+    if (this.#database !== undefined) return await this.#database;
     const opening = answered(indexedDB.open(this.#name, 1));
     this.#database = opening;
     const forget = (): void => {

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { type Browser, chromium, firefox } from 'playwright-core';
+import { type Browser, type BrowserContext, chromium, firefox } from 'playwright-core';
 import { build } from 'vite';
 import { launchWebKit } from './webkit.ts';
 
@@ -19,6 +19,7 @@ const FLAGS = [
     // The flag takes the place of Playwright's: of that, what would hold clicks back or ask the network.
     ',PaintHolding,HttpsUpgrades,Translate,MediaRouter,OptimizationHints,NetworkTimeServiceQuerying',
 ];
+const CHROMIUM = { executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: FLAGS };
 
 /**
  * Chromium, or the one whose executable is told. Of Playwright 1.65 and 1.66 Firefox would be asked for what even its version 157 does
@@ -30,10 +31,12 @@ export async function launchBrowser(): Promise<Browser> {
   if (FIREFOX !== undefined) {
     return await firefox.launch({ channel: 'moz-firefox', executablePath: FIREFOX });
   }
-  return await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-    args: FLAGS,
-  });
+  return await chromium.launch(CHROMIUM);
+}
+
+/** Chromium with a profile on disk: without one it keeps its databases in memory. */
+export async function launchProfile(directory: string): Promise<BrowserContext> {
+  return await chromium.launchPersistentContext(directory, CHROMIUM);
 }
 
 /** The SDK and the fixture as one script. */
