@@ -238,13 +238,13 @@ export class TopGunClient implements Client {
 
   async #close(): Promise<void> {
     const waiting = this.#writes.close();
-    this.#listenToPage('removeEventListener');
     clearTimeout(this.#adoptTimer);
     this.#notices.close();
     this.#subscriptions.close();
     await this.#storage.store;
     await waiting;
     await this.#sender.saved(true);
+    this.#listenToPage('removeEventListener'); // no sooner: the page may go while writes wait for the store
     this.#otherTabs.close();
     if (!this.#isForgetting) this.#sender.close();
     await this.#checkpoints.save(true);

@@ -134,6 +134,24 @@ describe('tabs of one browser', () => {
     expect((await connect(page)).sort()).toEqual(['a', 'b', 'stored']);
   });
 
+  it('lose nothing that waits for the database when the client is closed as they go', async () => {
+    const page = await openPage();
+    await writeOffline(page, 'stored');
+    await page.evaluate(async () => {
+      const [{ name = '' } = {}] = await indexedDB.databases();
+      const opening = indexedDB.open(name);
+      await new Promise((resolve) => opening.addEventListener('success', resolve));
+      const outbox = opening.result.transaction('outbox', 'readwrite').objectStore('outbox');
+      const keepBusy = (): void => outbox.count().addEventListener('success', keepBusy);
+      keepBusy();
+      fixture.client?.getMap<number>('numbers').set('a', 1);
+      addEventListener('beforeunload', () => void fixture.client?.close());
+    });
+    await page.reload();
+    await page.waitForFunction(() => 'fixture' in globalThis);
+    expect((await connect(page)).sort()).toEqual(['a', 'stored']);
+  });
+
   it.each([
     ['pagehide', 'shown'],
     ['pagehide', 'hidden'],
