@@ -53,11 +53,7 @@ export class ConnectionView implements Connection {
 
   fail(error: TopGunError): void {
     this.#error = error;
-    // Of `forget` knows who called it.
-    if (this.#listeners.size === 0 && error.code !== 'FORGOTTEN') {
-      warn(`${error.code}: ${error.message}`);
-    }
-    this.changed();
+    this.#tell(error);
   }
 
   /** Writes are not kept, though all else may be. Shown until they are. */
@@ -65,13 +61,21 @@ export class ConnectionView implements Connection {
     // Not of the same again: a listener that writes would be told without end.
     if (error?.message === this.#outboxError?.message) return;
     this.#outboxError = error;
-    this.changed();
+    this.#tell(error);
   }
 
   /** Shown until saving works again; no contact with a server mends it. */
   failStorage(error: TopGunError | undefined): void {
     if (error === this.#storageError) return;
     this.#storageError = error;
+    this.changed();
+  }
+
+  #tell(error: TopGunError | undefined): void {
+    // Of `forget` knows who called it.
+    if (error && this.#listeners.size === 0 && error.code !== 'FORGOTTEN') {
+      warn(`${error.code}: ${error.message}`);
+    }
     this.changed();
   }
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { connect, live } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
+import { MemoryStore } from './memory-store.ts';
 
 let said: string[];
 
@@ -41,6 +42,16 @@ it('the console tells of writes that wait for a level, which is no error', async
   const client = await live(connect({ ack: 'replicated' }));
   expect(said).toEqual([expect.stringMatching('writes wait: the server reaches persisted only')]);
   expect(client.connection.error).toBeUndefined();
+});
+
+it('the console tells once that writes are not kept if nobody listens', async () => {
+  const storage = Object.assign(new MemoryStore(), {
+    append: () => Promise.reject(new Error('full')),
+  });
+  const numbers = (await live(connect({ storage }))).getMap<number>('numbers');
+  await numbers.set('a', 1).server;
+  await numbers.set('b', 2).server;
+  expect(said).toEqual([expect.stringMatching('STORAGE_FAILED.*full')]);
 });
 
 it('the console tells once that no node is there', async () => {
