@@ -132,7 +132,8 @@ final class Following {
      * The disk takes nothing more, so this will not be as its siblings are: who reads is to read there. Once only for each run of one, as
      * they may all be like that.
      */
-    void stepBack() {
+    void stepBack(long nowMs) {
+        precedence.failed(nowMs);
         if (own != ReplicaState.LIVE) {
             return;
         }

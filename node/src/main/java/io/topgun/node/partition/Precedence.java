@@ -19,6 +19,8 @@ final class Precedence {
     private long knownMs;
     /** Since when, moreover, none of them has a disk that is still to be read. */
     private long readMs;
+    /** Since when the own store takes nothing. */
+    private long failedMs = Long.MAX_VALUE;
 
     Precedence(Patience patience) {
         this.patience = patience;
@@ -38,6 +40,11 @@ final class Precedence {
         now.forEach(sibling -> siblings.add(sibling.state()));
     }
 
+    /** The own store has failed, now or earlier. */
+    void failed(long nowMs) {
+        failedMs = Math.min(failedMs, nowMs);
+    }
+
     /** Whether it is live with what it has. */
     boolean isFirst(Recovered own, long nowMs) {
         if (!areAllKnown || siblings.contains(ReplicaState.LIVE)) {
@@ -46,8 +53,20 @@ final class Precedence {
         return switch (own) {
             case NOTHING, PART -> !mayOthersHaveMore(nowMs);
             case OLD_COPY -> !mayOthersBeNewer(nowMs);
-            case COPY -> true;
+            case COPY -> !mayOthersHaveFailedLater(nowMs);
         };
+    }
+
+    /**
+     * Where stores fail one after another the last has most, and is not live for a moment just then. So each waits for as long as others
+     * have gone on without it. Who went first would stay: a failed store takes nothing from anybody.
+     */
+    private boolean mayOthersHaveFailedLater(long nowMs) {
+        long waitedMs = nowMs - liveSeenMs;
+        return failedMs < liveSeenMs
+                && waitedMs < liveSeenMs - failedMs
+                && !patience.isSpent(waitedMs, 0)
+                && (siblings.contains(ReplicaState.STORED) || siblings.contains(ReplicaState.RETURNING));
     }
 
     /** So may one that was live and went before this one had all. */

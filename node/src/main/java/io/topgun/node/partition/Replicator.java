@@ -170,7 +170,7 @@ final class Replicator {
     private Outcome onTick(PartitionState state) {
         long nowMs = steadyMs.getAsLong();
         if (ports.storeFault().get().isPresent()) {
-            following.stepBack();
+            following.stepBack(nowMs);
         }
         act(following.tick(state, nowMs), state);
         comparison.ifPresent(one -> {
