@@ -1,5 +1,5 @@
 import type { LiveMap } from '@topgun/client';
-import { type City, type CityField, fieldText } from './city.ts';
+import { type City, type CityField, fieldText, sameKind } from './city.ts';
 import { newKey } from './dom.ts';
 import type { Notify } from './notices.ts';
 import type { Writes } from './writes.ts';
@@ -28,7 +28,8 @@ export class CityWrites {
   change(key: string, field: CityField, text: string): void {
     this.#own.add(key);
     const what = `The change of “${this.#nameOf(key)}”`;
-    this.#writes.follow(what, this.#map.update(key, { [field]: text }));
+    const value = sameKind(this.#map.get(key), field, text);
+    this.#writes.follow(what, this.#map.update(key, { [field]: value }));
   }
 
   /** Gives the key of the new city. */

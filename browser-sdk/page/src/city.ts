@@ -5,8 +5,8 @@ export interface City {
   readonly country: string;
   readonly admin1?: string;
   readonly admin2?: string;
-  readonly lat: string;
-  readonly lng: string;
+  readonly lat: string | number;
+  readonly lng: string | number;
 }
 
 export type CityField = 'name' | 'country' | 'lat' | 'lng';
@@ -60,6 +60,11 @@ export function normalized(field: CityField, text: string): string {
     case 'lng':
       return trimmed.replace('−', '-').replace(',', '.');
   }
+}
+
+/** What is written for a typed text: degrees that others have written as a number stay one. */
+export function sameKind(city: City | undefined, field: CityField, text: string): string | number {
+  return typeof city?.[field] === 'number' && DECIMAL.test(text) ? Number(text) : text;
 }
 
 const regions = new Intl.DisplayNames(['en'], { type: 'region', fallback: 'none' });

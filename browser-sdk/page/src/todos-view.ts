@@ -200,7 +200,8 @@ function oldestFirst([keyA, a]: [string, Todo], [keyB, b]: [string, Todo]): numb
 }
 
 function timeOf(todo: Todo): number {
-  return typeof todo?.at === 'number' ? todo.at : 0;
+  // A text where Java has written an `Instant`.
+  return typeof todo?.at === 'number' ? todo.at : Date.parse(fieldText(todo, 'at')) || 0;
 }
 
 function isDone(todo: Todo): boolean {

@@ -11,11 +11,20 @@ const FRAGMENT = /^#token=(.+)$/;
 export function keptToken(): { readonly token?: string } {
   const brought = FRAGMENT.exec(location.hash)?.[1];
   if (brought !== undefined) {
-    sessionStorage.setItem(TOKEN, decodeURIComponent(brought));
+    sessionStorage.setItem(TOKEN, decoded(brought));
     history.replaceState(null, '', location.pathname + location.search);
   }
   const token = sessionStorage.getItem(TOKEN);
   return token === null ? {} : { token };
+}
+
+/** A token may have a `%` of its own, and be pasted as it is. */
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }
 
 /** Asks for a token when the node takes no other. What was written meanwhile stays in the outbox. */

@@ -27,6 +27,13 @@ it('a person who is asked for a token gets in with it, and stays in', async () =
   await live.waitFor();
 });
 
+it('an address with a token that is not escaped has the person asked for another', async () => {
+  const page = await browser.newPage();
+  await page.goto(`${node.url}/#token=50%off`);
+  await page.getByTestId('token').waitFor();
+  expect(new URL(page.url()).hash).toBe('');
+});
+
 it('an address can bring the token, and loses it', async () => {
   const page = await browser.newPage();
   await page.goto(`${node.url}/#token=open%20sesame,%20please`);
