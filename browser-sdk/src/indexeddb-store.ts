@@ -120,35 +120,36 @@ export class IndexedDbStore implements Store {
   }
 
   readOps(writer: string): Promise<readonly StoredOp[]> {
-    // Without a cell it is told as refused.
-    const lost = ([, id]: Key): StoredOp[] => [
-      { writer, id, map: '', key: '', at: 0, cell: new Uint8Array() },
-    ];
-    return this.#hurry(this.#readAll(OUTBOX, under(writer), lost));
+    return this.#hurry(this.#readAll(OUTBOX, under(writer)));
   }
 
   readMap(map: string): Promise<readonly StoredSlice[]> {
-    return inTime(this.#readAll(SLICES, under(map), () => []));
+    return inTime(this.#readAll(SLICES, under(map)));
   }
 
   /**
    * Browsers keep a large value in a file of its own, which a power failure or a cleaner of disks may take. That fails the request for all
-   * records: then each is asked for, and `lost` gives what stands for that one.
+   * records: then each is asked for.
    */
-  async #readAll<T>(name: string, keys: IDBKeyRange | Key, lost: (key: Key) => T[]): Promise<T[]> {
+  async #readAll<T>(name: string, keys: IDBKeyRange | Key): Promise<T[]> {
     try {
       return await this.#read(name, (store) => store.getAll(keys));
     } catch (error) {
       if ((error as Error).name !== 'NotReadableError') throw error;
       if (Array.isArray(keys)) {
+        // Without a cell it is told as refused by who takes it over, and deleted then.
+        if (name === OUTBOX)
+          return [
+            { writer: keys[0], id: keys[1], map: '', key: '', at: 0, cell: new Uint8Array() } as T,
+          ];
         // Chromium aborts each transaction that reads it: no checkpoint would pass any more.
         write(await this.#connect(), [name], 'relaxed')
           .objectStore(name)
           .delete(keys);
-        return lost(keys);
+        return [];
       }
       const each = (await this.#read(name, (store) => store.getAllKeys(keys))) as Key[];
-      return (await Promise.all(each.map((key) => this.#readAll(name, key, lost)))).flat();
+      return (await Promise.all(each.map((key) => this.#readAll<T>(name, key)))).flat();
     }
   }
 

@@ -90,17 +90,20 @@ function look(
   );
 }
 
-describe('a browser that has lost the file of a large value', () => {
-  it('shows the rest of its map, and keeps the value anew once the node has told it', async () => {
-    await writeAndLoseFile('kept', 'online');
-    expect.soft((await look('kept', 'offline')).shown).toEqual(['small']);
-    expect((await look('kept', 'online')).shown).toEqual(['large', 'small']);
-    expect((await look('kept', 'offline')).shown).toEqual(['large', 'small']);
-  });
+describe.skipIf(process.env.FIREFOX ?? process.env.WEBKIT_DRIVER)(
+  'a Chromium that has lost the file of a large value',
+  () => {
+    it('shows the rest of its map, and keeps the value anew once the node has told it', async () => {
+      await writeAndLoseFile('kept', 'online');
+      expect.soft((await look('kept', 'offline')).shown).toEqual(['small']);
+      expect((await look('kept', 'online')).shown).toEqual(['large', 'small']);
+      expect((await look('kept', 'offline')).shown).toEqual(['large', 'small']);
+    });
 
-  it('tells once of the write that is lost, and sends the others', async () => {
-    await writeAndLoseFile('unsent', 'offline');
-    expect(await look('unsent', 'online')).toEqual({ shown: ['small'], refused: [''] });
-    expect(await look('unsent', 'offline')).toEqual({ shown: ['small'], refused: [] });
-  });
-});
+    it('tells once of the write that is lost, and sends the others', async () => {
+      await writeAndLoseFile('unsent', 'offline');
+      expect(await look('unsent', 'online')).toEqual({ shown: ['small'], refused: [''] });
+      expect(await look('unsent', 'offline')).toEqual({ shown: ['small'], refused: [] });
+    });
+  },
+);

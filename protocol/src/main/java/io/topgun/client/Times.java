@@ -1,6 +1,7 @@
 package io.topgun.client;
 
 import static com.fasterxml.jackson.annotation.JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS;
+import static com.fasterxml.jackson.annotation.JsonFormat.Feature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -21,6 +22,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +57,17 @@ final class Times {
     }
 
     private static void readMilliseconds(MutableConfigOverride type) {
-        if (type.getFormat() == null) {
-            type.setFormat(JsonFormat.Value.empty().withoutFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS));
+        JsonFormat.Value format = Objects.requireNonNullElse(type.getFormat(), JsonFormat.Value.empty());
+        if (!isInSeconds(format, true) && format.getFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS) == null) {
+            type.setFormat(format.withoutFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS));
         }
+    }
+
+    /** @param byDefault whether numbers are, where the format does not say */
+    private static boolean isInSeconds(JsonFormat.Value format, boolean byDefault) {
+        return format.getShape() == JsonFormat.Shape.NUMBER
+                ? Objects.requireNonNullElse(format.getFeature(WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS), byDefault)
+                : format.getShape() == JsonFormat.Shape.NUMBER_FLOAT;
     }
 
     /** They have no nanoseconds, and the text of a day of SQL is written in one zone and read in another. The format of a field counts. */
@@ -78,17 +88,16 @@ final class Times {
     private static final class Seconds extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 
-        private final boolean isOfEveryNumber;
+        private final boolean byDefault;
 
-        Seconds(boolean isOfEveryNumber) {
-            this.isOfEveryNumber = isOfEveryNumber;
+        Seconds(boolean byDefault) {
+            this.byDefault = byDefault;
         }
 
         @Override
         public JsonFormat.@Nullable Value findFormat(Annotated field) {
             JsonFormat format = field.getAnnotation(JsonFormat.class);
-            JsonFormat.Shape shape = format == null ? JsonFormat.Shape.ANY : format.shape();
-            return shape == JsonFormat.Shape.NUMBER_FLOAT || (shape == JsonFormat.Shape.NUMBER && isOfEveryNumber)
+            return format != null && isInSeconds(JsonFormat.Value.from(format), byDefault)
                     ? JsonFormat.Value.empty().withFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS)
                     : null;
         }

@@ -76,7 +76,12 @@ class TimesTest {
             @JsonFormat(shape = JsonFormat.Shape.NUMBER_FLOAT)
             Instant decimal,
 
-            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Duration numberLong) {}
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Duration numberLong,
+
+            @JsonFormat(
+                    shape = JsonFormat.Shape.NUMBER,
+                    without = JsonFormat.Feature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS)
+            Instant coarse) {}
 
     /** A whole second is kept without its decimals, and then looks like milliseconds. */
     @ParameterizedTest
@@ -85,7 +90,7 @@ class TimesTest {
         for (int ms : List.of(0, 250)) {
             Instant at = Instant.ofEpochSecond(1_700_000_000).plusMillis(ms);
             Duration took = Duration.ofSeconds(5).plusMillis(ms);
-            Formats all = new Formats(at, took, LocalTime.ofInstant(at, ZoneOffset.UTC), at, at, at, took);
+            Formats all = new Formats(at, took, LocalTime.ofInstant(at, ZoneOffset.UTC), at, at, at, took, at);
             assertEquals(all, readAs(Formats.class, all, mapper));
         }
     }
@@ -106,6 +111,8 @@ class TimesTest {
         own.configOverride(Instant.class).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER));
         own.configOverride(Date.class).setFormat(JsonFormat.Value.forPattern("yyyy"));
         assertEquals(Instant.ofEpochSecond(77), readAs(Instant.class, Instant.ofEpochSecond(77), fitted(own)));
+        own.configOverride(Instant.class).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+        assertEquals(AT, readAs(Instant.class, MS, fitted(own)));
         assertEquals("2023", readAs(Object.class, new Date(MS), fitted(own)));
     }
 

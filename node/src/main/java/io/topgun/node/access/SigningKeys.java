@@ -74,7 +74,7 @@ final class SigningKeys {
             Path file = Path.of(place);
             SigningKeys keys = new SigningKeys(() -> parse(Files.readString(file)), NodeClock::awakeMs);
             keys.look();
-            if (keys.now().isEmpty()) {
+            if (keys.keys == null) {
                 throw new SettingsException(
                         "Invalid setting: topgun.auth.jwt.keys, " + file + ", is no file with a JWK set");
             }
@@ -95,18 +95,15 @@ final class SigningKeys {
     /** Without the keys that cannot be read (RFC 7517, 5): Nimbus would refuse all for one, as of a curve that it does not know. */
     private static JWKSet parse(String json) throws ParseException {
         Map<String, Object>[] all = JSONObjectUtils.getJSONObjectArray(JSONObjectUtils.parse(json), "keys");
-        if (all == null) {
-            throw new ParseException("No member keys", 0);
-        }
         List<JWK> keys = new ArrayList<>();
-        for (int i = 0; i < all.length; i++) {
+        for (int i = 0; all != null && i < all.length; i++) {
             try {
                 keys.add(JWK.parse(all[i]));
             } catch (ParseException | RuntimeException e) {
                 LOG.warn("Key {} of topgun.auth.jwt.keys is left out: {}", i + 1, e.toString());
             }
         }
-        return new JWKSet(keys);
+        return keys.isEmpty() ? JWKSet.parse(json) : new JWKSet(keys); // which refuses one that is broken as a whole
     }
 
     static boolean isAddress(String place) {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.nimbusds.jose.JWSAlgorithm;
@@ -16,6 +17,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.typesafe.config.ConfigFactory;
+import io.topgun.node.settings.SettingsException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -173,6 +175,9 @@ class SignedTokensTest {
         assertEquals(issuer.keys().getKeys(), some.now().getKeys());
 
         Files.writeString(file, "{\"keys\":[" + odd + "]}");
+        assertThrows(SettingsException.class, () -> SigningKeys.at(file.toString()));
+
+        Files.writeString(file, "{\"keys\":[]}");
         some.look();
         assertEquals(List.of(), some.now().getKeys(), "the one that was withdrawn is trusted no more");
     }
