@@ -59,8 +59,9 @@ import java.io.File;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -175,8 +176,8 @@ final class Node {
                 grid(peers, hub),
                 clock,
                 registry);
-        Backups backups =
-                new Backups(settings.dataDir(), storeDir, store::copyTo, Clock.systemUTC(), File::getUsableSpace);
+        InstantSource trusted = () -> Instant.ofEpochMilli(clock.nowMs()); // names are sorted by it
+        Backups backups = new Backups(settings.dataDir(), storeDir, store::copyTo, trusted, File::getUsableSpace);
         blocking().execute(backups::tidy);
         vitals.repeat(() -> troubles.look(peers, why -> sendAway(sync, why)), "watch", WATCH_EVERY, blocking());
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());
