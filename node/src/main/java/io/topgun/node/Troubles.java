@@ -42,6 +42,7 @@ final class Troubles {
     private volatile boolean takesWrites = true;
     private volatile Optional<String> whyWithoutClients = Optional.empty();
     private Kind told = Kind.NONE;
+    private long sinceMs;
     private Set<NodeId> failingLinks = Set.of();
 
     Troubles(RocksPersistence store, NodeClock clock, Membership membership, DistributedDirectory directory) {
@@ -129,6 +130,8 @@ final class Troubles {
         if (trouble.kind() == told) {
             return;
         }
+        // A disk that has hung before it fails has taken nothing since.
+        sinceMs = told == Kind.HANGING_DISK && trouble.kind() == Kind.BROKEN_DISK ? sinceMs : clock.nowMs();
         told = trouble.kind();
         if (told == Kind.BROKEN_DISK) {
             // What it has is made anew elsewhere; until it is started again others do not count on it.
@@ -136,7 +139,7 @@ final class Troubles {
                     "This node takes no writes: {}. If its disk is full, make room, then start it again; if those of"
                             + " others are too, stop all before that. Else it may not start again: first try to export what no other node has",
                     trouble.why());
-            directory.leave();
+            directory.fail(sinceMs);
         }
         directory.fault(trouble.why());
     }

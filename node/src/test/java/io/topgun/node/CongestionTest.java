@@ -45,6 +45,7 @@ class CongestionTest {
                     false,
                     Memory.UNKNOWN,
                     one.fault(),
+                    0,
                     Replicas.NONE.with(0, LIVE).with(1, one.state())));
         }
         ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);

@@ -140,6 +140,7 @@ class RestartIT {
                 assertEquals(200, node.get("/health/live").statusCode());
                 await().atMost(PATIENCE)
                         .until(() -> node.get("/status").body().contains("leaving, 271 live; takes no writes: "));
+                assertTrue(node.get("/status").body().contains(" (since 2"), "by which failed stores are ranked");
                 assertTrue(node.output().contains(" MiB left: once it is full"), node.output());
                 node.terminate();
                 assertEquals(128 + 15, node.exitCode(STOP_SECONDS), node.output());

@@ -114,6 +114,11 @@ public record ClusterView(
                         node -> !node.id().equals(self) && node.isReachable() && !node.isLeaving() && !node.isFaulty());
     }
 
+    /** How many nodes have a store that has not failed. */
+    public long workingStores() {
+        return nodes.stream().filter(node -> node.failedMs() == 0).count();
+    }
+
     /** Whether every partition is live somewhere. */
     public boolean isWhole() {
         return partitions(partition -> count(partition, ReplicaState.LIVE::equals) == 0) == 0;

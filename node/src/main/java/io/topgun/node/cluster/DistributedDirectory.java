@@ -141,6 +141,11 @@ public final class DistributedDirectory implements Directory {
         change(NodeInfo::leaving);
     }
 
+    /** Tells the cluster that this node's store has failed, so that it counts as leaving. */
+    public void fail(long atMs) {
+        change(self -> self.failed(atMs));
+    }
+
     private void change(UnaryOperator<NodeInfo> how) {
         keeper.tell(new DirectoryKeeper.Tell(self -> self.with(how.apply(self.info()))));
     }

@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import io.topgun.node.clock.NodeClock;
+import java.time.Instant;
 import java.util.Objects;
 
 /**
@@ -13,6 +14,7 @@ import java.util.Objects;
  * @param isLeaving whether it hands over: others are to be preferred
  * @param isFull whether its memory has no room for more entries
  * @param fault why it takes no writes or is to be avoided, in words; empty while nothing is wrong
+ * @param failedMs since when its store has taken nothing, by its clock, if that has failed; else 0
  */
 public record NodeInfo(
         NodeId id,
@@ -24,6 +26,7 @@ public record NodeInfo(
         boolean isFull,
         Memory memory,
         String fault,
+        long failedMs,
         Replicas replicas) {
 
     /** The fault of a node that may not answer for what is on its disk. Nodes know both by their words, also those of another version. */
@@ -44,7 +47,7 @@ public record NodeInfo(
             boolean isReachable,
             boolean isLeaving,
             Replicas replicas) {
-        this(id, storeId, incarnation, url, isReachable, isLeaving, false, Memory.UNKNOWN, "", replicas);
+        this(id, storeId, incarnation, url, isReachable, isLeaving, false, Memory.UNKNOWN, "", 0, replicas);
     }
 
     /** Whether something is wrong with its disk or its clock. */
@@ -55,6 +58,14 @@ public record NodeInfo(
     /** Whether it leaves with a disk that takes nothing, as one does whose store has failed. With a wrong clock it keeps up until it goes. */
     boolean hasFailed() {
         return isLeaving && isFaulty() && !fault.startsWith(NodeClock.OUT_OF_BOUNDS);
+    }
+
+    /** Whether its store has failed, and that of the other has not, or later. */
+    public boolean hasFailedBefore(NodeInfo other) {
+        if (failedMs == 0 || other.failedMs == 0) {
+            return failedMs > 0;
+        }
+        return failedMs == other.failedMs ? storeId < other.storeId : failedMs < other.failedMs;
     }
 
     /** Whether its store was made at this start and is still empty: what was at its address before is lost. */
@@ -74,39 +85,51 @@ public record NodeInfo(
 
     /** What its fault means and what that is, as {@code takes no writes: the disk ...}. */
     String trouble() {
-        return (isFaulty() ? "takes no writes: " : "is avoided: ") + fault;
+        String since = failedMs == 0 ? "" : " (since " + Instant.ofEpochSecond(failedMs / 1_000) + ")";
+        return (isFaulty() ? "takes no writes: " : "is avoided: ") + fault + since;
     }
 
     /** The same with other replicas. */
     public NodeInfo with(Replicas changed) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, fault, changed);
+        return new NodeInfo(
+                id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, fault, failedMs, changed);
     }
 
     /** The same under another url. */
     NodeInfo with(String changed) {
-        return new NodeInfo(id, storeId, incarnation, changed, isReachable, isLeaving, isFull, memory, fault, replicas);
+        return new NodeInfo(
+                id, storeId, incarnation, changed, isReachable, isLeaving, isFull, memory, fault, failedMs, replicas);
     }
 
     /** The same with other news of its heap. */
     public NodeInfo with(Memory changed) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, changed, fault, replicas);
+        return new NodeInfo(
+                id, storeId, incarnation, url, isReachable, isLeaving, isFull, changed, fault, failedMs, replicas);
     }
 
     /** The same when it hands over. */
     NodeInfo leaving() {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, true, isFull, memory, fault, replicas);
+        return new NodeInfo(
+                id, storeId, incarnation, url, isReachable, true, isFull, memory, fault, failedMs, replicas);
     }
 
     /** The same where its memory has no room, or has it again. */
     public NodeInfo full(boolean now) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, now, memory, fault, replicas);
+        return new NodeInfo(
+                id, storeId, incarnation, url, isReachable, isLeaving, now, memory, fault, failedMs, replicas);
     }
 
     NodeInfo fault(String why) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, why, replicas);
+        return new NodeInfo(
+                id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, why, failedMs, replicas);
+    }
+
+    /** The same when its store has failed: nobody is to count on it until it is started again. */
+    public NodeInfo failed(long atMs) {
+        return new NodeInfo(id, storeId, incarnation, url, isReachable, true, isFull, memory, fault, atMs, replicas);
     }
 
     NodeInfo reachable(boolean now) {
-        return new NodeInfo(id, storeId, incarnation, url, now, isLeaving, isFull, memory, fault, replicas);
+        return new NodeInfo(id, storeId, incarnation, url, now, isLeaving, isFull, memory, fault, failedMs, replicas);
     }
 }

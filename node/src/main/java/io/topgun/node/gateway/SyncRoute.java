@@ -80,7 +80,7 @@ public final class SyncRoute {
                 ports -> new Session(settings, host, grid, clock::nowMs, metrics, ports));
         // A node that does not sync cannot say that two have done so.
         Level together = alone == Level.PERSISTED ? Level.REPLICATED : alone;
-        directory.listen(view -> onView(view, view.nodes().size() > 1 ? together : alone));
+        directory.listen(view -> onView(view, view.workingStores() > 1 ? together : alone));
     }
 
     private void onView(ClusterView view, Level reached) {

@@ -58,7 +58,11 @@ final class Followers {
         // Neither would ask again soon.
         known.stream().filter(one -> !running.contains(one)).forEach(asking::remove);
         known = running;
-        siblings = now.stream().filter(Sibling::isRunning).map(Sibling::id).toList();
+        // The log would be kept for a failed store, and writes would wait for it, for as long as its node stays.
+        siblings = now.stream()
+                .filter(one -> one.isRunning() && !one.isBehind())
+                .map(Sibling::id)
+                .toList();
         having.keySet().removeIf(who -> !siblings.contains(who) && !asking.containsKey(who));
         if (siblings.isEmpty()) {
             giveUp();

@@ -4,12 +4,10 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.ReplicaState;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Which sibling a replica asks what next, and what it is itself.
@@ -36,8 +34,6 @@ final class Following {
     private boolean isBehindFrontier;
     /** Whether it was compared since it came back, and gave nothing up: siblings take its old entries only once it is live. */
     private boolean hasKeptAll;
-    /** Live siblings for which it has stepped back. */
-    private final Set<NodeId> reliedOn = new HashSet<>();
 
     private ReplicaState own;
 
@@ -128,20 +124,13 @@ final class Following {
         isBehindFrontier = false;
     }
 
-    /**
-     * The disk takes nothing more, so this will not be as its siblings are: who reads is to read there. Once only for each run of one, as
-     * they may all be like that.
-     */
+    /** The disk takes nothing more, so this will not be as its siblings are: who reads is to read there, unless theirs have failed before. */
     void stepBack(long nowMs) {
         precedence.failed(nowMs);
-        if (own != ReplicaState.LIVE) {
-            return;
-        }
-        for (Source source : sources.values()) {
-            if (source.sibling.isLive() && reliedOn.add(source.sibling.id())) {
-                own = ReplicaState.RETURNING;
-                recovered = Recovered.COPY;
-            }
+        if (own == ReplicaState.LIVE
+                && sources.values().stream().anyMatch(it -> it.sibling.isLive() && !it.sibling.isBehind())) {
+            own = ReplicaState.RETURNING;
+            recovered = Recovered.COPY;
         }
     }
 
@@ -319,6 +308,7 @@ final class Following {
         }
         List<Ask> asks = new ArrayList<>();
         if (own == ReplicaState.LIVE) {
+            precedence.live();
             sources.values().forEach(source -> begin(source, state, nowMs).ifPresent(asks::add));
         } else if (sources.values().stream().noneMatch(Following::isDonor)) {
             donor(state).flatMap(source -> begin(source, state, nowMs)).ifPresent(asks::add);

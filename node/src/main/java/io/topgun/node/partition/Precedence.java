@@ -5,12 +5,16 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Whether a replica that has no live sibling goes on from what it has, or waits for one that may have something better. */
+/** Whether a replica that has no live sibling to read from goes on from what it has, or waits for one that may have something better. */
 final class Precedence {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final Patience patience;
     private final Set<ReplicaState> siblings = EnumSet.noneOf(ReplicaState.class);
+    /** Whether all that are live are {@link Sibling#isBehind}. */
+    private boolean areLiveOnesBehind;
+    /** Since when the own store takes nothing. */
+    private long failedMs = Long.MAX_VALUE;
     /** Who has not told yet what it has may be the one to read from. */
     private boolean areAllKnown;
     /** When there was a live sibling last. */
@@ -19,8 +23,8 @@ final class Precedence {
     private long knownMs;
     /** Since when, moreover, none of them has a disk that is still to be read. */
     private long readMs;
-    /** Since when the own store takes nothing. */
-    private long failedMs = Long.MAX_VALUE;
+    /** Whether the replica was live in this run of its node: else its disk may be older than any. */
+    private boolean wasLive;
 
     Precedence(Patience patience) {
         this.patience = patience;
@@ -38,6 +42,7 @@ final class Precedence {
         areAllKnown = areAll;
         siblings.clear();
         now.forEach(sibling -> siblings.add(sibling.state()));
+        areLiveOnesBehind = now.stream().allMatch(it -> it.state() != ReplicaState.LIVE || it.isBehind());
     }
 
     /** The own store has failed, now or earlier. */
@@ -45,28 +50,33 @@ final class Precedence {
         failedMs = Math.min(failedMs, nowMs);
     }
 
+    /** The replica is live. */
+    void live() {
+        wasLive = true;
+    }
+
     /** Whether it is live with what it has. */
     boolean isFirst(Recovered own, long nowMs) {
-        if (!areAllKnown || siblings.contains(ReplicaState.LIVE)) {
+        if (!areAllKnown) {
             return false;
+        }
+        if (siblings.contains(ReplicaState.LIVE)) {
+            // A failed store takes nothing from anybody, so it would never catch up with one that has less.
+            return own == Recovered.COPY && wasLive && areLiveOnesBehind;
         }
         return switch (own) {
             case NOTHING, PART -> !mayOthersHaveMore(nowMs);
             case OLD_COPY -> !mayOthersBeNewer(nowMs);
-            case COPY -> !mayOthersHaveFailedLater(nowMs);
+            case COPY -> !mayOthersComeBackWithMore(nowMs);
         };
     }
 
     /**
-     * Where stores fail one after another the last has most, and is not live for a moment just then. So each waits for as long as others
-     * have gone on without it. Who went first would stay: a failed store takes nothing from anybody.
+     * A failed store lacks what others have taken since. They may be about to be live again, as after a restart, or as their replicas
+     * recover anew when their stores fail, too: it waits for as long as they have gone on without it.
      */
-    private boolean mayOthersHaveFailedLater(long nowMs) {
-        long waitedMs = nowMs - liveSeenMs;
-        return failedMs < liveSeenMs
-                && waitedMs < liveSeenMs - failedMs
-                && !patience.isSpent(waitedMs, 0)
-                && (siblings.contains(ReplicaState.STORED) || siblings.contains(ReplicaState.RETURNING));
+    private boolean mayOthersComeBackWithMore(long nowMs) {
+        return failedMs < liveSeenMs && nowMs - liveSeenMs < Math.min(liveSeenMs - failedMs, patience.recoveryMs());
     }
 
     /** So may one that was live and went before this one had all. */

@@ -133,7 +133,8 @@ final class Holders {
     /** Whether a node has a partition live, or soon will by itself, as one whose store takes no writes does though it leaves. */
     private boolean brings(NodeInfo node, int partition) {
         return switch (node.replicas().of(partition)) {
-            case LIVE, RETURNING -> true;
+            case LIVE -> true;
+            case RETURNING -> node.failedMs() == 0 || had(node, partition); // else it waits itself
             case HANDED_OVER -> false;
             case ABSENT, STORED, NEW -> (!node.isLeaving() || node.isFaulty()) && had(node, partition);
         };

@@ -99,7 +99,7 @@ class EntryReadsTest {
             before.add(new NodeInfo(id, i, 1, "", true, false, replicas));
             if (!node.equals(Node.lost())) {
                 infos.add(new NodeInfo(
-                        id, i, 1, "", node.isReachable(), false, false, Memory.UNKNOWN, node.fault(), replicas));
+                        id, i, 1, "", node.isReachable(), false, false, Memory.UNKNOWN, node.fault(), 0, replicas));
             }
         }
         Iterator<List<NodeInfo>> views = List.of(before, infos).iterator();

@@ -35,7 +35,7 @@ class VotersTest {
 
     private static NodeInfo faulty(long store, boolean isLeaving, String fault) {
         NodeId id = node(store, true, false).id();
-        return new NodeInfo(id, store, 1, "", true, isLeaving, false, Memory.UNKNOWN, fault, Replicas.NONE);
+        return new NodeInfo(id, store, 1, "", true, isLeaving, false, Memory.UNKNOWN, fault, 0, Replicas.NONE);
     }
 
     /** Nodes by the numbers of their stores; those below zero are about to leave. */

@@ -12,14 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whom a replica asks next, and what it is meanwhile. */
 class FollowingTest {
     private static final long AGAIN_MS = 5_000;
     private static final long RECOVERY_MS = 900_000;
-    private static final long HOUR_MS = 3_600_000;
     private static final NodeId A = new NodeId("a", 1);
     private static final NodeId B = new NodeId("b", 1);
 
@@ -29,7 +26,7 @@ class FollowingTest {
     private Following following = new Following(Recovered.NOTHING, patience);
 
     private static Sibling sibling(NodeId id, ReplicaState state) {
-        return new Sibling(id, id.address().charAt(0), 1, state, true, false);
+        return new Sibling(id, id.address().charAt(0), 1, state, true, false, false);
     }
 
     private static LogPosition position(NodeId of, long seq) {
@@ -161,51 +158,11 @@ class FollowingTest {
     @Test
     void shouldNotBeLiveWhileWhoHasMoreCannotBeReached() {
         returnWith();
-        Sibling away = new Sibling(A, A.address().charAt(0), 1, ReplicaState.LIVE, false, false);
+        Sibling away = new Sibling(A, A.address().charAt(0), 1, ReplicaState.LIVE, false, false, false);
         assertEquals(List.of(), siblings(away));
         assertEquals(ReplicaState.RETURNING, following.own());
         siblings();
         assertEquals(ReplicaState.LIVE, following.own());
-    }
-
-    @Test
-    void shouldStepBackOnceForEachRunOfALiveOne() {
-        siblings();
-        following.stepBack(0);
-        assertEquals(ReplicaState.LIVE, following.own());
-        siblings(sibling(A, ReplicaState.LIVE));
-        following.stepBack(0);
-        assertEquals(ReplicaState.RETURNING, following.own());
-        siblings(sibling(A, ReplicaState.RETURNING));
-        assertEquals(ReplicaState.LIVE, following.own());
-        siblings(sibling(A, ReplicaState.LIVE));
-        following.stepBack(0);
-        assertEquals(ReplicaState.LIVE, following.own());
-        siblings(sibling(new NodeId("a", 2), ReplicaState.LIVE));
-        following.stepBack(0);
-        assertEquals(ReplicaState.RETURNING, following.own());
-    }
-
-    /** The replica of the last store to fail recovers anew just then, or steps back for one that fails with it. */
-    @ParameterizedTest
-    @EnumSource(names = {"STORED", "RETURNING"})
-    void shouldLeaveItToOneWhoseStoreHasFailedLater(ReplicaState meanwhile) {
-        assertEquals(ReplicaState.RETURNING, behindSibling(HOUR_MS, meanwhile, 59_999));
-        assertEquals(ReplicaState.LIVE, behindSibling(HOUR_MS, meanwhile, 60_000), "it may never be read");
-        assertEquals(ReplicaState.LIVE, behindSibling(1_000, meanwhile, 1_000), "they have failed together");
-        assertEquals(ReplicaState.LIVE, behindSibling(HOUR_MS, ReplicaState.NEW, 0));
-    }
-
-    /** What a replica is whose store has failed, and whose sibling was live for some time since, and then something else. */
-    private ReplicaState behindSibling(long liveMs, ReplicaState then, long thenMs) {
-        following = new Following(Recovered.COPY, patience);
-        siblings();
-        siblings(sibling(A, ReplicaState.LIVE));
-        following.stepBack(0);
-        following.stepBack(liveMs);
-        following.siblings(List.of(sibling(A, then)), true, state, liveMs);
-        following.tick(state, liveMs + thenMs);
-        return following.own();
     }
 
     /** It would take what an empty sibling lacks for removed. */

@@ -38,7 +38,7 @@ class ShippingTest {
 
     private void siblings(NodeId... live) {
         shipping.siblings(Stream.of(live)
-                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true, false))
+                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true, false, false))
                 .toList());
     }
 
@@ -165,6 +165,14 @@ class ShippingTest {
             assertTrue(isRefused(at(2), isWhole), "ahead of the log");
         }
         assertEquals(1, shipping.lag(), "none of them acknowledges anything");
+    }
+
+    @Test
+    void shouldNeitherKeepTheTailNorWaitForOneWhoseStoreHasFailed() {
+        shipping.siblings(List.of(new Sibling(A, 1, 1, ReplicaState.RETURNING, true, false, true)));
+        write("k1");
+        assertFalse(shipping.followers().hasSiblings());
+        assertTrue(isRefused(at(0), false));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.topgun.node.placement;
 
 import static io.topgun.node.cluster.ReplicaState.LIVE;
+import static io.topgun.node.cluster.ReplicaState.RETURNING;
 import static io.topgun.node.cluster.ReplicaState.STORED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,6 +9,7 @@ import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Roster;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Nodes 1 and 2 had everything by the roster, as one tells it that came late and knows of no lost disk. */
@@ -38,6 +40,14 @@ class HoldersTest extends SeenNodes {
         nodes.remove(2);
         missWhatOthersHave(1);
         assertEquals(2, count());
+    }
+
+    @Test
+    void shouldTellWhomAFailedStoreWaitsForThatOthersHaveGoneOnWithout() {
+        node(3, 1, true, RETURNING, 0);
+        nodes.computeIfPresent(3, (number, node) -> node.failed(1));
+        count();
+        assertEquals(2, holders.awaited(view(), OptionalLong.empty()).nodes().size());
     }
 
     /** A restored store is in its first incarnation, too. */

@@ -264,6 +264,7 @@ class RebalanceTest {
                 false,
                 Memory.UNKNOWN,
                 NodeInfo.HANGS,
+                0,
                 Replicas.NONE.with(0, ReplicaState.HANDED_OVER)));
         IntStream.range(0, Partitions.COUNT)
                 .forEach(partition ->

@@ -130,7 +130,17 @@ class VacanciesTest extends SeenNodes {
         nodes.computeIfPresent(
                 3,
                 (number, node) -> new NodeInfo(
-                        node.id(), number, 1, "", true, false, false, Memory.UNKNOWN, NodeInfo.HANGS, node.replicas()));
+                        node.id(),
+                        number,
+                        1,
+                        "",
+                        true,
+                        false,
+                        false,
+                        Memory.UNKNOWN,
+                        NodeInfo.HANGS,
+                        0,
+                        node.replicas()));
         empty(4);
         assertEquals(Set.of(), missing());
         node(2, 1, true, ReplicaState.LIVE, 1);
