@@ -14,6 +14,7 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.MapNames;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
+import java.lang.reflect.Type;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -115,11 +116,10 @@ final class ClientCore implements Connection.Owner {
     }
 
     /** The replica of those entries of a map that hold some values; else the same. */
-    Replica selection(String map, Map<String, ?> fields) {
+    Replica selection(String map, Type type, Map<String, ?> fields) {
         checkName(map);
-        String name = new EntryCodec<>(mapper(), Object.class)
-                .select(map, fields, limits())
-                .name();
+        String name =
+                new EntryCodec<>(mapper(), type).select(map, fields, limits()).name();
         return open(name, map, MapKind.VALUES, Optional.empty());
     }
 

@@ -113,7 +113,7 @@ final class EntryCodec<T> {
         if (changes.isEmpty()) {
             throw new ProtocolException(ErrorCode.INVALID_VALUE, "An update without a field");
         }
-        try (TokenBuffer json = json(changes)) {
+        try (TokenBuffer json = fields(changes, true)) {
             JsonValues.Fields fields = new JsonValues(limits).fields(json.asParserOnFirstToken());
             return stamp -> FieldsCell.update(stamp, fields.names(), fields.values());
         } catch (IOException e) {
@@ -146,7 +146,7 @@ final class EntryCodec<T> {
 
     /** The entries of a map whose fields hold some values. */
     Selection select(String map, Map<String, ?> wanted, Limits limits) {
-        try (TokenBuffer json = json(wanted)) {
+        try (TokenBuffer json = fields(wanted, false)) {
             return Selection.of(map, new JsonValues(limits).fields(json.asParserOnFirstToken()), limits);
         } catch (IOException e) {
             throw invalid(e);
@@ -156,7 +156,7 @@ final class EntryCodec<T> {
     /** The same as an update for an object that is a value, which changes as a whole. */
     Function<Stamp, Cell> rewrite(ValueCell before, Map<String, ?> changes, Limits limits) {
         try (TokenBuffer json = jsonOf(valueOf(before));
-                TokenBuffer changed = json(changes)) {
+                TokenBuffer changed = fields(changes, true)) {
             if (mapper.readTree(json.asParser()) instanceof ObjectNode whole) {
                 whole.setAll((ObjectNode) mapper.readTree(changed.asParser()));
                 return encode(whole, mapper.writer(), stamp -> before.life(), Optional.of(before), limits);
@@ -183,13 +183,18 @@ final class EntryCodec<T> {
                 : FieldsCell.set(set, touched, new String[0], new byte[0]);
     }
 
-    /** All of them: of a map the application's mapper may leave out what is null or empty. */
-    private TokenBuffer json(Map<String, ?> fields) throws IOException {
+    /**
+     * All of them: of a map the application's mapper may leave out what is null or empty.
+     *
+     * @param hasIds whether values have the ids of their types where these are expected; no selection can name one
+     */
+    private TokenBuffer fields(Map<String, ?> fields, boolean hasIds) throws IOException {
         TokenBuffer json = new TokenBuffer(mapper, false);
         json.writeStartObject();
         for (Map.Entry<String, ?> field : fields.entrySet()) {
             json.writeFieldName(field.getKey());
-            write(field.getValue(), fieldWriters.of(field.getKey(), field.getValue()), json);
+            Object value = fieldWriters.formatted(field.getKey(), field.getValue());
+            write(value, hasIds ? fieldWriters.of(field.getKey(), value) : mapper.writer(), json);
         }
         json.writeEndObject();
         return json;

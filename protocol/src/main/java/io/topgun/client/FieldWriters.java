@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -7,34 +8,92 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one field of an entry as the whole entry would have it. Whether Jackson expects the id of a type in front of a value depends on
- * how the field is declared, which the value does not tell.
+ * Writes one field of an entry as the whole entry would have it. Its format, and whether Jackson expects the id of a type in front of a
+ * value, depend on how the field is declared, which the value does not tell.
  */
 final class FieldWriters {
     private final ObjectMapper mapper;
     private final JavaType type;
     /** Looked up when first needed, as most maps are never updated. */
-    private volatile @Nullable Map<String, JavaType> declared;
+    private volatile @Nullable Map<String, Field> declared;
+
+    private record Field(JavaType owner, JavaType type, String javaName, boolean hasFormat) {
+        Field(JavaType owner, BeanPropertyDefinition property) {
+            this(owner, property.getPrimaryType(), property.getInternalName(), hasFormat(property.getAccessor()));
+        }
+
+        private static boolean hasFormat(@Nullable AnnotatedMember getter) {
+            return getter != null
+                    && (getter.hasAnnotation(JsonFormat.class) || getter.hasAnnotation(JsonSerialize.class));
+        }
+    }
 
     FieldWriters(ObjectMapper mapper, JavaType type) {
         this.mapper = mapper;
         this.type = type;
     }
 
+    /**
+     * What is to be written for a value. One that is not of the type of its field is taken for what the format would make.
+     *
+     * @throws IOException if a field has that name in Java only: nobody would read what is written under it
+     */
+    @Nullable
+    Object formatted(String name, @Nullable Object value) throws IOException {
+        Field field = declared().get(name);
+        if (field == null) {
+            refuseJavaName(name);
+        }
+        if (field == null || !field.hasFormat() || value == null) {
+            return value;
+        }
+        // As 42 for a long.
+        Object given = value instanceof Integer whole && boxed(field.type()) == Long.class
+                ? (Object) whole.longValue()
+                : value;
+        Iterator<PropertyWriter> properties = mapper.getSerializerProviderInstance()
+                .findValueSerializer(field.owner())
+                .properties();
+        while (isInstance(field.type(), given) && properties.hasNext()) {
+            if (properties.next() instanceof BeanPropertyWriter property
+                    && property.getName().equals(name)) {
+                return new Formatted(property, given);
+            }
+        }
+        return value;
+    }
+
+    private void refuseJavaName(String name) throws IOException {
+        for (Map.Entry<String, Field> field : declared().entrySet()) {
+            if (field.getValue().javaName().equals(name)) {
+                throw new IOException("The field " + name + " goes by its name in JSON, " + field.getKey());
+            }
+        }
+    }
+
     /** Any value will do that reads as the declared type, as an {@code int} for a {@code long} or a map for a record. */
     ObjectWriter of(String name, @Nullable Object value) throws JsonMappingException {
-        JavaType field =
-                type.isMapLikeType() ? type.getContentType() : declared().get(name);
-        if (field == null) { // as one that a setter takes by any name
+        Field known = declared().get(name);
+        if (known == null && !type.isMapLikeType()) { // as one that a setter takes by any name
             return byValue(!type.isJavaLangObject());
         }
+        JavaType field = known == null ? type.getContentType() : known.type();
         // Unless it fetches eagerly, Jackson writes only the properties of the declared type.
         return hasIdWithin(field) && isInstance(field, value)
                 ? mapper.writer()
@@ -47,12 +106,12 @@ final class FieldWriters {
         return withId ? mapper.writerFor(Object.class) : mapper.writer();
     }
 
-    private Map<String, JavaType> declared() {
-        Map<String, JavaType> known = declared;
+    private Map<String, Field> declared() {
+        Map<String, Field> known = type.isMapLikeType() ? Map.of() : declared;
         if (known != null) {
             return known;
         }
-        Map<String, JavaType> found = new HashMap<>();
+        Map<String, Field> found = new HashMap<>();
         SerializationConfig config = mapper.getSerializationConfig();
         BeanDescription own = config.introspect(type);
         addProperties(own, found);
@@ -64,8 +123,9 @@ final class FieldWriters {
         return found;
     }
 
-    private static void addProperties(BeanDescription bean, Map<String, JavaType> types) {
-        bean.findProperties().forEach(property -> types.putIfAbsent(property.getName(), property.getPrimaryType()));
+    private static void addProperties(BeanDescription bean, Map<String, Field> fields) {
+        bean.findProperties()
+                .forEach(property -> fields.putIfAbsent(property.getName(), new Field(bean.getType(), property)));
     }
 
     private boolean hasId(JavaType field) throws JsonMappingException {
@@ -77,7 +137,7 @@ final class FieldWriters {
     }
 
     private static boolean isInstance(JavaType field, @Nullable Object value) {
-        if (value == null || !field.getRawClass().isInstance(value)) {
+        if (value == null || !boxed(field).isInstance(value)) {
             return value == null;
         }
         return switch (value) {
@@ -85,8 +145,14 @@ final class FieldWriters {
             case Map<?, ?> map
             when field.isMapLikeType() ->
                 areInstances(field.getKeyType(), map.keySet()) && areInstances(field.getContentType(), map.values());
+            case Optional<?> maybe
+            when field.isReferenceType() -> isInstance(field.getContentType(), maybe.orElse(null));
             default -> true;
         };
+    }
+
+    private static Class<?> boxed(JavaType field) {
+        return field.isPrimitive() ? ClassUtil.wrapperType(field.getRawClass()) : field.getRawClass();
     }
 
     private static boolean areInstances(JavaType field, Collection<?> values) {

@@ -113,8 +113,8 @@ public final class LiveMap<T> extends Live<T> {
      * Changes some fields of an object, and leaves the others to whoever writes them. What a field holds is replaced as a whole. Shows
      * nothing until there is an object. Fails with {@code INVALID_VALUE} if the entry is here, and would be of this map's type no more.
      *
-     * <p>Names and values are those of JSON, here and in a selection: a field goes by its {@code @JsonProperty}, and its {@code @JsonFormat}
-     * or {@code @JsonSerialize} is not applied.
+     * <p>Here and in a selection a field goes by its name in JSON; that in Java is refused, where it is another. A value of the field's type
+     * is written by its {@code @JsonFormat} or {@code @JsonSerialize}, any other as it is.
      */
     public CompletableFuture<Level> update(String key, Map<String, ?> fields) {
         return attempt(

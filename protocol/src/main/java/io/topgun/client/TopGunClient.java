@@ -82,11 +82,11 @@ public final class TopGunClient implements AutoCloseable {
      * @throws ProtocolException {@code INVALID_VALUE} if they are something else, or longer than a key may be; else as {@link #getMap}
      */
     public <T> LiveMap<T> getMap(String name, Class<T> type, Map<String, ?> fields) {
-        return new LiveMap<>(core.selection(name, fields), type, core);
+        return new LiveMap<>(core.selection(name, type, fields), type, core);
     }
 
     public <T> LiveMap<T> getMap(String name, TypeReference<T> type, Map<String, ?> fields) {
-        return new LiveMap<>(core.selection(name, fields), type.getType(), core);
+        return new LiveMap<>(core.selection(name, type.getType(), fields), type.getType(), core);
     }
 
     /** A map of sets of values of a type; else as {@link #getMap}. */

@@ -126,8 +126,8 @@ class LiveMapTest {
         write(map(Object.class).set("a", "text"));
         for (Executable call : List.<Executable>of(
                 () -> map(Point.class).get("a"),
-                () -> client.selection("m", Map.of("x", new Object())),
-                () -> client.selection("m", Map.of("x", 0.5)))) {
+                () -> client.selection("m", Object.class, Map.of("x", new Object())),
+                () -> client.selection("m", Object.class, Map.of("x", 0.5)))) {
             ProtocolException why = assertThrows(ProtocolException.class, call);
             assertTrue(
                     why.toString().startsWith(ProtocolException.class.getName() + ": INVALID_VALUE "), why::toString);
@@ -267,7 +267,7 @@ class LiveMapTest {
     @Test
     void shouldShowInASelectionWhatIsWrittenToTheMapAndTheOtherWayRound() {
         LiveMap<Point> whole = map(Point.class);
-        LiveMap<Point> left = new LiveMap<>(client.selection("m", Map.of("x", 0)), Point.class, client);
+        LiveMap<Point> left = new LiveMap<>(client.selection("m", Object.class, Map.of("x", 0)), Point.class, client);
         write(whole.set("a", new Point(0, 1)));
         write(whole.set("b", new Point(5, 1)));
         assertEquals(List.of(Map.entry("a", new Point(0, 1))), left.entries().toList());
@@ -281,7 +281,8 @@ class LiveMapTest {
         LiveMap<Object> whole = map(Object.class);
         write(whole.set("a", 1));
         write(whole.set("a", Map.of("x", 0, "y", 0)));
-        LiveMap<Object> right = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
+        LiveMap<Object> right =
+                new LiveMap<>(client.selection("m", Object.class, Map.of("x", 1)), Object.class, client);
         write(right.update("a", Map.of("x", 1)));
         assertEquals(Optional.of(Map.of("x", 1, "y", 0)), right.get("a"));
     }
@@ -297,7 +298,8 @@ class LiveMapTest {
     }
 
     private void assertRefused(ErrorCode code, String map, Map<String, ?> fields) {
-        ProtocolException why = assertThrows(ProtocolException.class, () -> client.selection(map, fields));
+        ProtocolException why =
+                assertThrows(ProtocolException.class, () -> client.selection(map, Object.class, fields));
         assertEquals(code, why.code());
     }
 

@@ -55,7 +55,7 @@ class ReleaseTest {
 
     @Test
     void shouldKeepAMapWhileSomethingOfItIsUnsent() {
-        LiveMap<Object> part = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
+        LiveMap<Object> part = new LiveMap<>(client.selection("m", Object.class, Map.of("x", 1)), Object.class, client);
         CompletableFuture<Level> write = part.set("a", Map.of("x", 1));
         assertTrue(client.release("m"));
         assertTrue(client.release(part.name()));
@@ -68,11 +68,12 @@ class ReleaseTest {
     @Test
     void shouldLetGoOfASelectionWhileOthersWriteToItsMap() {
         assertFalse(map.set("a", Map.of("x", 1)).isDone());
-        LiveMap<Object> part = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
+        LiveMap<Object> part = new LiveMap<>(client.selection("m", Object.class, Map.of("x", 1)), Object.class, client);
         assertTrue(client.release(part.name()));
         assertFalse(client.release(part.name()));
         assertFalse(part.has("a"), "it may yet be refused");
-        LiveMap<Object> again = new LiveMap<>(client.selection("m", Map.of("x", 1)), Object.class, client);
+        LiveMap<Object> again =
+                new LiveMap<>(client.selection("m", Object.class, Map.of("x", 1)), Object.class, client);
         assertTrue(again.has("a"));
     }
 

@@ -1,0 +1,32 @@
+package io.topgun.client;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import java.io.IOException;
+
+/** A value that is written as a property would write it, which Jackson itself does only with an object to take it from. */
+record Formatted(BeanPropertyWriter property, Object value) implements JsonSerializable {
+    @Override
+    public void serialize(JsonGenerator out, SerializerProvider provider) throws IOException {
+        JsonSerializer<Object> serializer = property.hasSerializer()
+                ? property.getSerializer()
+                : provider.findPrimaryPropertySerializer(
+                        provider.constructSpecializedType(property.getType(), value.getClass()), property);
+        if (property.getTypeSerializer() == null) {
+            serializer.serialize(value, out, provider);
+        } else {
+            serializer.serializeWithType(value, out, provider, property.getTypeSerializer());
+        }
+    }
+
+    /** Whether it has the id of its type is the property's to say. */
+    @Override
+    public void serializeWithType(JsonGenerator out, SerializerProvider provider, TypeSerializer ids)
+            throws IOException {
+        serialize(out, provider);
+    }
+}

@@ -1,0 +1,87 @@
+package io.topgun.client;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.jsontype.impl.LaissezFaireSubTypeValidator;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Life;
+import io.topgun.crdt.Stamp;
+import io.topgun.protocol.Limits;
+import io.topgun.protocol.ProtocolException;
+import java.math.BigDecimal;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** An update and a selection have a field as the whole entry has it. */
+class FieldFormatsTest {
+    private static final Limits LIMITS = Limits.defaults();
+    private static final Stamp STAMP = Stamp.of(1, 0, "w");
+    private static final LocalDate DAY = LocalDate.of(2026, 2, 28);
+
+    private final ObjectMapper mapper = ClientSettings.of("http://a").mapper();
+    private final EntryCodec<Order> orders = new EntryCodec<>(mapper, Order.class);
+
+    record Order(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) BigDecimal price,
+            @JsonSerialize(using = ToStringSerializer.class) long customer,
+
+            @JsonProperty("due_at") @JsonFormat(pattern = "dd.MM.yyyy")
+            LocalDate dueAt,
+
+            @JsonFormat(pattern = "dd.MM.yyyy") List<LocalDate> reminded,
+            @JsonFormat(pattern = "dd.MM.yyyy") Optional<LocalDate> paid) {}
+
+    @Test
+    void shouldUpdateFieldsInTheirFormats() {
+        Order order = new Order(new BigDecimal("10.00"), 42, DAY, new ArrayList<>(List.of(DAY)), Optional.of(DAY));
+        Map<String, ?> fields = Map.of(
+                "price",
+                order.price(),
+                "customer",
+                42L,
+                "due_at",
+                DAY,
+                "reminded",
+                order.reminded(),
+                "paid",
+                order.paid());
+        ObjectMapper typing = mapper.copy().activateDefaultTyping(LaissezFaireSubTypeValidator.instance);
+        for (EntryCodec<Order> codec : List.of(orders, new EntryCodec<Order>(typing, Order.class))) {
+            FieldsCell set = (FieldsCell) codec.set(order, stamp -> Life.FOREVER, Optional.empty(), LIMITS)
+                    .apply(STAMP);
+            FieldsCell updated = (FieldsCell) codec.update(fields, LIMITS).apply(STAMP);
+            assertArrayEquals(set.values(), updated.values());
+        }
+    }
+
+    @Test
+    void shouldSelectByAValueOrByWhatItsFormatMakesOfIt() {
+        for (Map<String, ?> fields :
+                List.of(Map.of("customer", 42, "due_at", DAY), Map.of("customer", "42", "due_at", "28.02.2026"))) {
+            assertEquals(
+                    "m?{\"due_at\":\"28.02.2026\",\"customer\":\"42\"}",
+                    orders.select("m", fields, LIMITS).name());
+        }
+    }
+
+    /** It would be acknowledged, and change nothing that anybody reads. */
+    @Test
+    void shouldRefuseTheNameThatAFieldHasInJavaOnly() {
+        ProtocolException why =
+                assertThrows(ProtocolException.class, () -> orders.update(Map.of("dueAt", DAY), LIMITS));
+        assertTrue(String.valueOf(why.getMessage()).contains("due_at"), why::getMessage);
+        assertThrows(ProtocolException.class, () -> orders.select("m", Map.of("dueAt", DAY), LIMITS));
+    }
+}
