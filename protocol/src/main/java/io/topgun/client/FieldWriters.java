@@ -15,12 +15,15 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +36,23 @@ final class FieldWriters {
     /** Looked up when first needed, as most maps are never updated. */
     private volatile @Nullable Map<String, Field> declared;
 
-    private record Field(JavaType owner, JavaType type, String javaName, boolean hasFormat) {
+    /** @param format the annotations that say how it is written */
+    private record Field(JavaType owner, JavaType type, List<Annotation> format) {
         Field(JavaType owner, BeanPropertyDefinition property) {
-            this(owner, property.getPrimaryType(), property.getInternalName(), hasFormat(property.getAccessor()));
+            this(owner, property.getPrimaryType(), formatOf(property.getAccessor()));
         }
 
-        private static boolean hasFormat(@Nullable AnnotatedMember getter) {
-            return getter != null
-                    && (getter.hasAnnotation(JsonFormat.class) || getter.hasAnnotation(JsonSerialize.class));
+        private static List<Annotation> formatOf(@Nullable AnnotatedMember getter) {
+            return getter == null
+                    ? List.of()
+                    : Stream.of(getter.getAnnotation(JsonFormat.class), getter.getAnnotation(JsonSerialize.class))
+                            .filter(Objects::nonNull)
+                            .toList();
+        }
+
+        /** Of which subtype an entry is nobody knows here. */
+        Field beside(Field other) {
+            return format.equals(other.format) ? this : new Field(owner, type, List.of());
         }
     }
 
@@ -49,18 +61,11 @@ final class FieldWriters {
         this.type = type;
     }
 
-    /**
-     * What is to be written for a value. One that is not of the type of its field is taken for what the format would make.
-     *
-     * @throws IOException if a field has that name in Java only: nobody would read what is written under it
-     */
+    /** What is to be written for a value. One that is not of the type of its field is taken for what the format would make. */
     @Nullable
-    Object formatted(String name, @Nullable Object value) throws IOException {
+    Object formatted(String name, @Nullable Object value) throws JsonMappingException {
         Field field = declared().get(name);
-        if (field == null) {
-            refuseJavaName(name);
-        }
-        if (field == null || !field.hasFormat() || value == null) {
+        if (field == null || field.format().isEmpty() || value == null) {
             return value;
         }
         // As 42 for a long.
@@ -77,14 +82,6 @@ final class FieldWriters {
             }
         }
         return value;
-    }
-
-    private void refuseJavaName(String name) throws IOException {
-        for (Map.Entry<String, Field> field : declared().entrySet()) {
-            if (field.getValue().javaName().equals(name)) {
-                throw new IOException("The field " + name + " goes by its name in JSON, " + field.getKey());
-            }
-        }
     }
 
     /** Any value will do that reads as the declared type, as an {@code int} for a {@code long} or a map for a record. */
@@ -124,8 +121,14 @@ final class FieldWriters {
     }
 
     private static void addProperties(BeanDescription bean, Map<String, Field> fields) {
-        bean.findProperties()
-                .forEach(property -> fields.putIfAbsent(property.getName(), new Field(bean.getType(), property)));
+        try {
+            for (BeanPropertyDefinition property : bean.findProperties()) {
+                fields.merge(property.getName(), new Field(bean.getType(), property), Field::beside);
+            }
+        } catch (IllegalArgumentException e) {
+            // Jackson cannot write that type, as for two getters of one name. It may still read it, and so may a
+            // selection.
+        }
     }
 
     private boolean hasId(JavaType field) throws JsonMappingException {

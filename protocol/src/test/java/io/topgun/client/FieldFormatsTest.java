@@ -2,11 +2,11 @@ package io.topgun.client;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.jsontype.impl.LaissezFaireSubTypeValidator;
@@ -15,7 +15,6 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.protocol.Limits;
-import io.topgun.protocol.ProtocolException;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -76,12 +75,19 @@ class FieldFormatsTest {
         }
     }
 
-    /** It would be acknowledged, and change nothing that anybody reads. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({@JsonSubTypes.Type(Invoice.class), @JsonSubTypes.Type(Note.class)})
+    sealed interface Paper {}
+
+    record Invoice(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate due) implements Paper {}
+
+    record Note(LocalDate due) implements Paper {}
+
     @Test
-    void shouldRefuseTheNameThatAFieldHasInJavaOnly() {
-        ProtocolException why =
-                assertThrows(ProtocolException.class, () -> orders.update(Map.of("dueAt", DAY), LIMITS));
-        assertTrue(String.valueOf(why.getMessage()).contains("due_at"), why::getMessage);
-        assertThrows(ProtocolException.class, () -> orders.select("m", Map.of("dueAt", DAY), LIMITS));
+    void shouldApplyNoFormatInWhichSubtypesDiffer() {
+        EntryCodec<Paper> papers = new EntryCodec<>(mapper, Paper.class);
+        assertEquals(
+                "m?{\"due\":\"2026-02-28\"}",
+                papers.select("m", Map.of("due", DAY), LIMITS).name());
     }
 }
