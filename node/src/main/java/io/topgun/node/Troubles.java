@@ -9,6 +9,7 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.partition.Peers;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.persistence.rocksdb.StoreHealth;
+import io.topgun.persistence.rocksdb.StoreStats;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -42,7 +43,10 @@ final class Troubles {
     private volatile boolean takesWrites = true;
     private volatile Optional<String> whyWithoutClients = Optional.empty();
     private Kind told = Kind.NONE;
-    private long sinceMs;
+    private long commits = -1;
+    /** When the store was last seen to work: a disk may hang for long before it fails. */
+    private long workedMs;
+
     private Set<NodeId> failingLinks = Set.of();
 
     Troubles(RocksPersistence store, NodeClock clock, Membership membership, DistributedDirectory directory) {
@@ -74,7 +78,12 @@ final class Troubles {
         clock.watch();
         ClusterView view = directory.view();
         StoreHealth health = store.health();
-        boolean hangs = disk.look(store.stats(), health.waitingWrites());
+        StoreStats stats = store.stats();
+        boolean hangs = disk.look(stats, health.waitingWrites());
+        if (stats.commits() > commits || (!hangs && health.failure().isEmpty())) {
+            commits = stats.commits();
+            workedMs = clock.nowMs();
+        }
         Congestion.Finding links = network.look(view, peers::delay, NodeClock.awakeMs());
         if (disk.lookAtOthers(view.othersTakeWrites())) {
             goWithoutClients(NodeInfo.HANGS, sendAway);
@@ -130,8 +139,6 @@ final class Troubles {
         if (trouble.kind() == told) {
             return;
         }
-        // A disk that has hung before it fails has taken nothing since.
-        sinceMs = told == Kind.HANGING_DISK && trouble.kind() == Kind.BROKEN_DISK ? sinceMs : clock.nowMs();
         told = trouble.kind();
         if (told == Kind.BROKEN_DISK) {
             // What it has is made anew elsewhere; until it is started again others do not count on it.
@@ -139,7 +146,7 @@ final class Troubles {
                     "This node takes no writes: {}. If its disk is full, make room, then start it again; if those of"
                             + " others are too, stop all before that. Else it may not start again: first try to export what no other node has",
                     trouble.why());
-            directory.fail(sinceMs);
+            directory.fail(workedMs);
         }
         directory.fault(trouble.why());
     }

@@ -15,6 +15,10 @@ final class Precedence {
     private boolean areLiveOnesBehind;
     /** Since when the own store takes nothing. */
     private long failedMs = Long.MAX_VALUE;
+    /** Whether a live sibling takes writes, and when one did last. */
+    private boolean isOneGoingOn;
+
+    private long goneOnMs = NEVER;
     /** Who has not told yet what it has may be the one to read from. */
     private boolean areAllKnown;
     /** When there was a live sibling last. */
@@ -37,6 +41,9 @@ final class Precedence {
      */
     void siblings(List<Sibling> now, boolean areAll, long nowMs) {
         liveSeenMs = siblings.contains(ReplicaState.LIVE) ? nowMs : liveSeenMs;
+        goneOnMs = isOneGoingOn ? nowMs : goneOnMs;
+        isOneGoingOn =
+                now.stream().anyMatch(it -> it.state() == ReplicaState.LIVE && it.store() == Sibling.Store.WORKS);
         knownMs = areAllKnown ? knownMs : nowMs;
         readMs = areAllKnown && !siblings.contains(ReplicaState.STORED) ? readMs : nowMs;
         areAllKnown = areAll;
@@ -62,7 +69,7 @@ final class Precedence {
         }
         if (siblings.contains(ReplicaState.LIVE)) {
             // A failed store takes nothing from anybody, so it would never catch up with one that has less.
-            return own == Recovered.COPY && wasLive && areLiveOnesBehind;
+            return failedMs <= nowMs && own == Recovered.COPY && wasLive && areLiveOnesBehind;
         }
         return switch (own) {
             case NOTHING, PART -> !mayOthersHaveMore(nowMs);
@@ -73,10 +80,12 @@ final class Precedence {
 
     /**
      * A failed store lacks what others have taken since. They may be about to be live again, as after a restart, or as their replicas
-     * recover anew when their stores fail, too: it waits for as long as they have gone on without it.
+     * recover anew when their stores fail, too: it waits for as long as they have gone on without it. But not beside a new one, which waits for it.
      */
     private boolean mayOthersComeBackWithMore(long nowMs) {
-        return failedMs < liveSeenMs && nowMs - liveSeenMs < Math.min(liveSeenMs - failedMs, patience.recoveryMs());
+        return failedMs < goneOnMs
+                && nowMs - liveSeenMs < Math.min(goneOnMs - failedMs, patience.recoveryMs())
+                && !siblings.contains(ReplicaState.NEW);
     }
 
     /** So may one that was live and went before this one had all. */

@@ -12,7 +12,6 @@ import java.util.List;
  * Another node that has a partition, running or on its disk; one that cannot be reached may still have what others lack.
  *
  * @param hangs whether it waits for its disk, and ships nothing meanwhile
- * @param isBehind whether its store has failed while that of this node went on: it takes nothing any more, and lacks what came since
  */
 record Sibling(
         NodeId id,
@@ -21,7 +20,22 @@ record Sibling(
         ReplicaState state,
         boolean isReachable,
         boolean hangs,
-        boolean isBehind) {
+        Store store) {
+    /** One that has failed takes nothing any more. */
+    enum Store {
+        WORKS,
+        /** While that of this node went on: it lacks what has come since. */
+        FAILED_BEFORE,
+        FAILED_LATER;
+
+        static Store of(NodeInfo node, NodeInfo own) {
+            if (node.failedMs() == 0) {
+                return WORKS;
+            }
+            return node.hasFailedBefore(own) ? FAILED_BEFORE : FAILED_LATER;
+        }
+    }
+
     /** All of a partition, each partition beginning with another: who asks the first for much asks them all. */
     static List<Sibling> of(ClusterView view, int partition) {
         List<Sibling> siblings = new ArrayList<>();
@@ -36,7 +50,7 @@ record Sibling(
                         state,
                         node.isReachable(),
                         node.hangs(),
-                        node.hasFailedBefore(own)));
+                        Store.of(node, own)));
             }
         }
         Collections.rotate(siblings, partition);
@@ -45,6 +59,10 @@ record Sibling(
 
     boolean isRunning() {
         return isReachable && state.isRunning();
+    }
+
+    boolean isBehind() {
+        return store == Store.FAILED_BEFORE;
     }
 
     boolean isLive() {

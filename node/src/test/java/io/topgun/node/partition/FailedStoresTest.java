@@ -140,10 +140,29 @@ class FailedStoresTest {
     }
 
     @Test
-    void shouldAgreeOnOneWhereAllFailAtOnce() {
+    void shouldNotWaitForOneThatIsBackWithNothing() {
+        twoFailInTurn();
+        c.following = new Following(Recovered.NOTHING, PATIENCE);
+        assertEquals("rLn", after(2));
+    }
+
+    @Test
+    void shouldHaveOneThatTakesWritesCatchUpWithThoseThatHaveFailedWhileItsDiskHung() {
+        c.isStored = true;
+        a.fail();
+        b.fail();
+        assertEquals("rLs", after(100));
+        c.recover();
+        assertEquals("rLr", after(1));
+    }
+
+    @Test
+    void shouldAgreeOnOneWhereAllFailAtOnceAndNotWaitForIt() {
         up.forEach(Replica::fail);
         assertEquals("rrL", after(1));
         assertEquals("rrL", after(100));
+        up.remove(c);
+        assertEquals("rL", after(2));
     }
 
     @Test

@@ -26,7 +26,7 @@ class FollowingTest {
     private Following following = new Following(Recovered.NOTHING, patience);
 
     private static Sibling sibling(NodeId id, ReplicaState state) {
-        return new Sibling(id, id.address().charAt(0), 1, state, true, false, false);
+        return new Sibling(id, id.address().charAt(0), 1, state, true, false, Sibling.Store.WORKS);
     }
 
     private static LogPosition position(NodeId of, long seq) {
@@ -158,7 +158,7 @@ class FollowingTest {
     @Test
     void shouldNotBeLiveWhileWhoHasMoreCannotBeReached() {
         returnWith();
-        Sibling away = new Sibling(A, A.address().charAt(0), 1, ReplicaState.LIVE, false, false, false);
+        Sibling away = new Sibling(A, A.address().charAt(0), 1, ReplicaState.LIVE, false, false, Sibling.Store.WORKS);
         assertEquals(List.of(), siblings(away));
         assertEquals(ReplicaState.RETURNING, following.own());
         siblings();

@@ -16,7 +16,7 @@ class PatrolTest {
     private final Patrol patrol = new Patrol(30, sibling -> true);
 
     private static Sibling sibling(String address, ReplicaState state) {
-        return new Sibling(new NodeId(address, 1), 1, 1, state, true, false, false);
+        return new Sibling(new NodeId(address, 1), 1, 1, state, true, false, Sibling.Store.WORKS);
     }
 
     private List<Optional<Sibling>> next(long nowMs, boolean isQuiet) {
@@ -44,7 +44,7 @@ class PatrolTest {
     void shouldCompareWithTheOthersWhenTheDiskOfOneHangsAndWithAllWhenItGoesOn() {
         patrol.siblings(List.of(A, B));
         assertEquals(both(), next(0, false));
-        patrol.siblings(List.of(new Sibling(A.id(), 1, 1, ReplicaState.LIVE, true, true, false), B));
+        patrol.siblings(List.of(new Sibling(A.id(), 1, 1, ReplicaState.LIVE, true, true, Sibling.Store.WORKS), B));
         assertEquals(List.of(Optional.of(B), Optional.empty(), Optional.empty()), next(1, false));
         patrol.siblings(List.of(A, B));
         assertEquals(both(), next(2, false));

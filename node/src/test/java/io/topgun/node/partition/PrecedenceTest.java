@@ -19,7 +19,9 @@ class PrecedenceTest {
 
     private void siblingIs(ReplicaState state, long afterMs) {
         precedence.siblings(
-                List.of(new Sibling(new NodeId("a", 1), 1, 1, state, true, false, false)), true, START_MS + afterMs);
+                List.of(new Sibling(new NodeId("a", 1), 1, 1, state, true, false, Sibling.Store.WORKS)),
+                true,
+                START_MS + afterMs);
     }
 
     private boolean isFirst(long afterMs) {

@@ -38,7 +38,7 @@ class ShippingTest {
 
     private void siblings(NodeId... live) {
         shipping.siblings(Stream.of(live)
-                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true, false, false))
+                .map(id -> new Sibling(id, 1, 1, ReplicaState.LIVE, true, false, Sibling.Store.WORKS))
                 .toList());
     }
 
@@ -169,7 +169,8 @@ class ShippingTest {
 
     @Test
     void shouldNeitherKeepTheTailNorWaitForOneWhoseStoreHasFailed() {
-        shipping.siblings(List.of(new Sibling(A, 1, 1, ReplicaState.RETURNING, true, false, true)));
+        shipping.siblings(
+                List.of(new Sibling(A, 1, 1, ReplicaState.RETURNING, true, false, Sibling.Store.FAILED_BEFORE)));
         write("k1");
         assertFalse(shipping.followers().hasSiblings());
         assertTrue(isRefused(at(0), false));
