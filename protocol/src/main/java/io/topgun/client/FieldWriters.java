@@ -122,9 +122,9 @@ final class FieldWriters {
 
     private static void addProperties(BeanDescription bean, Map<String, Field> fields) {
         try {
-            for (BeanPropertyDefinition property : bean.findProperties()) {
-                fields.merge(property.getName(), new Field(bean.getType(), property), Field::beside);
-            }
+            Map<String, Field> own = new HashMap<>();
+            bean.findProperties().forEach(property -> own.put(property.getName(), new Field(bean.getType(), property)));
+            own.forEach((name, field) -> fields.merge(name, field, Field::beside));
         } catch (IllegalArgumentException e) {
             // Jackson cannot write that type, as for two getters of one name. It may still read it, and so may a
             // selection.

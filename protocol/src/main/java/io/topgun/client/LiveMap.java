@@ -114,7 +114,7 @@ public final class LiveMap<T> extends Live<T> {
      * nothing until there is an object. Fails with {@code INVALID_VALUE} if the entry is here, and would be of this map's type no more.
      *
      * <p>Here and in a selection a field goes by its name in JSON, as by its {@code @JsonProperty}. A value of the field's type is written by
-     * its {@code @JsonFormat} or {@code @JsonSerialize}, unless it is of an unwrapped object, or subtypes differ in these.
+     * its {@code @JsonFormat} or {@code @JsonSerialize}, unless it is of an unwrapped object, or the type and its subtypes differ in these.
      */
     public CompletableFuture<Level> update(String key, Map<String, ?> fields) {
         return attempt(
