@@ -328,7 +328,7 @@ final class Following {
         return sources.values().stream()
                 .filter(source -> source.sibling.isLive())
                 .min(Comparator.comparingInt((Source source) -> source.failures)
-                        .thenComparing(source -> !patience.isFree(source.sibling))
+                        .thenComparing(source -> source.sibling.hangs() || !patience.isFree(source.sibling))
                         .thenComparing(source -> isBehindFrontier == (source.phase == Phase.WAITING))
                         .thenComparingInt(source -> state.logs().place(source.sibling.storeId())));
     }

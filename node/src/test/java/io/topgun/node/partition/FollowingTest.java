@@ -165,6 +165,13 @@ class FollowingTest {
         assertEquals(ReplicaState.LIVE, following.own());
     }
 
+    /** It would be live with all that a slow disk is behind. */
+    @Test
+    void shouldNotCopyFromOneWhoseDiskHangsWhileThereIsAnother() {
+        Sibling slow = new Sibling(A, A.address().charAt(0), 1, ReplicaState.LIVE, true, true, Sibling.Store.WORKS);
+        assertEquals(List.of(new Follow(B, LogPosition.START, true)), siblings(slow, sibling(B, ReplicaState.LIVE)));
+    }
+
     /** It would take what an empty sibling lacks for removed. */
     @Test
     void shouldNotCompareAsOneThatWasAwayOnceItIsLive() {
