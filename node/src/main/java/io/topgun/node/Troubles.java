@@ -12,8 +12,10 @@ import io.topgun.persistence.rocksdb.StoreHealth;
 import io.topgun.persistence.rocksdb.StoreStats;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +45,7 @@ final class Troubles {
     private volatile boolean takesWrites = true;
     private volatile Optional<String> whyWithoutClients = Optional.empty();
     private Kind told = Kind.NONE;
-    private long commits = -1;
+    private @Nullable StoreStats worked;
     /** When the store was last seen to work: a disk may hang for long before it fails. */
     private long workedMs;
 
@@ -80,10 +82,7 @@ final class Troubles {
         StoreHealth health = store.health();
         StoreStats stats = store.stats();
         boolean hangs = disk.look(stats, health.waitingWrites());
-        if (stats.commits() > commits || (!hangs && health.failure().isEmpty())) {
-            commits = stats.commits();
-            workedMs = clock.nowMs();
-        }
+        noteWork(stats, !hangs && health.failure().isEmpty());
         Congestion.Finding links = network.look(view, peers::delay, NodeClock.awakeMs());
         if (disk.lookAtOthers(view.othersTakeWrites())) {
             goWithoutClients(NodeInfo.HANGS, sendAway);
@@ -97,6 +96,15 @@ final class Troubles {
         if (!membership.isEnding()) {
             tell(worst(health.failure(), hangs, wrongClock, links));
             tellFailingLinks(view, peers);
+        }
+    }
+
+    /** A commit counts from when it began: it has nothing of the time for which it hung. */
+    private void noteWork(StoreStats now, boolean isWell) {
+        StoreStats before = worked == null ? now : worked;
+        if (worked == null || isWell || now.commits() > before.commits()) {
+            workedMs = clock.nowMs() - TimeUnit.NANOSECONDS.toMillis(now.nanos() - before.nanos());
+            worked = now;
         }
     }
 

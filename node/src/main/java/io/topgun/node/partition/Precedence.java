@@ -4,6 +4,8 @@ import io.topgun.node.cluster.ReplicaState;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Whether a replica that has no live sibling to read from goes on from what it has, or waits for one that may have something better. */
 final class Precedence {
@@ -15,10 +17,14 @@ final class Precedence {
     private boolean areLiveOnesBehind;
     /** Since when the own store takes nothing. */
     private long failedMs = Long.MAX_VALUE;
-    /** Whether a live sibling takes writes, and when one did last. */
-    private boolean isOneGoingOn;
-
+    /** The addresses of the live siblings that take writes, or that did so last. */
+    private Set<String> goneOn = Set.of();
+    /** Whether they still do. */
+    private boolean doGoOn;
+    /** When they did last. */
     private long goneOnMs = NEVER;
+    /** Whether they are all back without what they had: then they wait for this one. */
+    private boolean haveLostAll;
     /** Who has not told yet what it has may be the one to read from. */
     private boolean areAllKnown;
     /** When there was a live sibling last. */
@@ -41,15 +47,25 @@ final class Precedence {
      */
     void siblings(List<Sibling> now, boolean areAll, long nowMs) {
         liveSeenMs = siblings.contains(ReplicaState.LIVE) ? nowMs : liveSeenMs;
-        goneOnMs = isOneGoingOn ? nowMs : goneOnMs;
-        isOneGoingOn =
-                now.stream().anyMatch(it -> it.state() == ReplicaState.LIVE && it.store() == Sibling.Store.WORKS);
+        noteWhoGoesOn(now, nowMs);
         knownMs = areAllKnown ? knownMs : nowMs;
         readMs = areAllKnown && !siblings.contains(ReplicaState.STORED) ? readMs : nowMs;
         areAllKnown = areAll;
         siblings.clear();
         now.forEach(sibling -> siblings.add(sibling.state()));
         areLiveOnesBehind = now.stream().allMatch(it -> it.state() != ReplicaState.LIVE || it.isBehind());
+    }
+
+    private void noteWhoGoesOn(List<Sibling> now, long nowMs) {
+        Set<String> going = addresses(now, it -> it.state() == ReplicaState.LIVE && it.store() == Sibling.Store.WORKS);
+        goneOnMs = doGoOn ? nowMs : goneOnMs;
+        doGoOn = !going.isEmpty();
+        goneOn = doGoOn ? going : goneOn;
+        haveLostAll = addresses(now, it -> it.state() == ReplicaState.NEW).containsAll(goneOn);
+    }
+
+    private static Set<String> addresses(List<Sibling> siblings, Predicate<Sibling> such) {
+        return siblings.stream().filter(such).map(it -> it.id().address()).collect(Collectors.toSet());
     }
 
     /** The own store has failed, now or earlier. */
@@ -80,12 +96,12 @@ final class Precedence {
 
     /**
      * A failed store lacks what others have taken since. They may be about to be live again, as after a restart, or as their replicas
-     * recover anew when their stores fail, too: it waits for as long as they have gone on without it. But not beside a new one, which waits for it.
+     * recover anew when their stores fail, too: it waits for as long as they have gone on without it.
      */
     private boolean mayOthersComeBackWithMore(long nowMs) {
         return failedMs < goneOnMs
                 && nowMs - liveSeenMs < Math.min(goneOnMs - failedMs, patience.recoveryMs())
-                && !siblings.contains(ReplicaState.NEW);
+                && !haveLostAll;
     }
 
     /** So may one that was live and went before this one had all. */

@@ -147,6 +147,17 @@ class FailedStoresTest {
     }
 
     @Test
+    void shouldWaitThoughANewOneHasBegunToCopyElsewhere() {
+        twoFailInTurn();
+        Replica heir = new Replica(4);
+        heir.following = new Following(Recovered.NOTHING, PATIENCE);
+        up.add(heir);
+        assertEquals("rrLn", after(1));
+        c.isStored = true;
+        assertEquals("rrsn", after(25));
+    }
+
+    @Test
     void shouldHaveOneThatTakesWritesCatchUpWithThoseThatHaveFailedWhileItsDiskHung() {
         c.isStored = true;
         a.fail();

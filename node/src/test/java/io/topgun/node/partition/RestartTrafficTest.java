@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.ReplicaState;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +74,7 @@ class RestartTrafficTest {
             writer.wipe();
             replicas.deliverAll();
         }
-        other.fault = Optional.of("the disk is full");
+        other.fillDisk();
         other.start();
         replicas.deliverAll();
         writer.wipe();

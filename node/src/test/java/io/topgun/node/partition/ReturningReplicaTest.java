@@ -231,14 +231,15 @@ class ReturningReplicaTest {
         replicas.settle();
         SimulatedReplicas.Machine full = replicas.machines.getFirst();
         SimulatedReplicas.Machine good = replicas.machines.getLast();
-        full.fault = Optional.of("the disk is full");
+        full.fillDisk();
         good.write("k", value(400, 1));
         replicas.settle();
         assertEquals(ReplicaState.RETURNING, full.own());
         assertEquals(ReplicaState.LIVE, good.own());
-        replicas.machines.forEach(machine -> machine.fault = full.fault);
+        replicas.machines.forEach(SimulatedReplicas.Machine::fillDisk);
         replicas.settle();
-        assertEquals(ReplicaState.LIVE, full.own());
+        assertEquals(ReplicaState.RETURNING, full.own(), "it lacks what was written");
+        assertEquals(ReplicaState.LIVE, good.own());
     }
 
     /** It was away for less than the retention; meanwhile a client came that had been offline for long, and had removed an entry. */

@@ -64,8 +64,8 @@ final class SimulatedReplicas {
         private Optional<Replicator> replicator = Optional.empty();
         private final NodeClock clock =
                 new NodeClock(new ClockSettings(Duration.ofDays(999), Duration.ofDays(999)), () -> wallMs, () -> nowMs);
-        /** Why its disk takes nothing. */
-        Optional<String> fault = Optional.empty();
+        /** Since when its disk takes nothing. */
+        private Optional<Long> fullMs = Optional.empty();
         /** From its next start on. */
         Duration retention = Duration.ofMillis(250);
 
@@ -145,6 +145,11 @@ final class SimulatedReplicas {
             viewChanged();
         }
 
+        void fillDisk() {
+            fullMs = fullMs.or(() -> Optional.of(nowMs + 1));
+            viewChanged();
+        }
+
         /** Its journal takes nothing of what it has just made, and it does not go on. */
         void fail() {
             if (isUp()) {
@@ -209,7 +214,7 @@ final class SimulatedReplicas {
                     clock,
                     Histories.SIP,
                     new LocalReplicas(),
-                    () -> fault,
+                    () -> fullMs.map(ms -> "the disk is full"),
                     incarnations,
                     new GivenDirectory(() -> SimulatedReplicas.this.view(this)),
                     new Peers() {
@@ -301,7 +306,7 @@ final class SimulatedReplicas {
         List<NodeInfo> nodes = new ArrayList<>();
         for (Machine machine : machines) {
             if (machine == looking || (machine.own() != ReplicaState.ABSENT && network.connects(looking, machine))) {
-                nodes.add(machine.info);
+                nodes.add(machine.fullMs.map(machine.info::failed).orElse(machine.info));
             }
         }
         return new ClusterView(looking.info.id(), nodes);
