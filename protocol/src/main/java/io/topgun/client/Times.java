@@ -6,17 +6,20 @@ import static com.fasterxml.jackson.annotation.JsonFormat.Feature.WRITE_DATE_TIM
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotationIntrospectorPair;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.DateTimeSerializerBase;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
@@ -84,7 +87,7 @@ final class Times {
         }
     }
 
-    /** A field that is written as seconds with decimals is read so without them, too: the grid keeps none that are zero. */
+    /** A number is read in the unit that its field is written in. Decimals do not tell that: the grid keeps none that are zero. */
     private static final class Seconds extends NopAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 
@@ -96,10 +99,25 @@ final class Times {
 
         @Override
         public JsonFormat.@Nullable Value findFormat(Annotated field) {
-            JsonFormat format = field.getAnnotation(JsonFormat.class);
-            return format != null && isInSeconds(JsonFormat.Value.from(format), byDefault)
-                    ? JsonFormat.Value.empty().withFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS)
-                    : null;
+            JsonFormat.Value format = JsonFormat.Value.from(field.getAnnotation(JsonFormat.class));
+            JsonFormat.Value seconds = JsonFormat.Value.empty().withFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS);
+            if (format.getShape().isNumeric() && holdsDurations(typeOf(field))) {
+                // Jackson writes these alike in every shape of a number.
+                return Objects.requireNonNullElse(format.getFeature(WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS), byDefault)
+                        ? seconds
+                        : seconds.withoutFeature(READ_DATE_TIMESTAMPS_AS_NANOSECONDS);
+            }
+            return isInSeconds(format, byDefault) ? seconds : null;
+        }
+
+        private static JavaType typeOf(Annotated field) {
+            return field instanceof AnnotatedMethod setter && setter.getParameterCount() == 1
+                    ? setter.getParameterType(0)
+                    : field.getType();
+        }
+
+        private static boolean holdsDurations(@Nullable JavaType type) {
+            return type != null && (type.hasRawClass(Duration.class) || holdsDurations(type.getContentType()));
         }
     }
 }

@@ -95,6 +95,33 @@ class TimesTest {
         }
     }
 
+    record Spans(
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER_FLOAT)
+            Duration decimal,
+
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER_INT) Duration whole,
+
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER_FLOAT)
+            List<Duration> several,
+
+            @JsonFormat(
+                    shape = JsonFormat.Shape.NUMBER,
+                    without = JsonFormat.Feature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS)
+            Duration coarse,
+
+            @JsonFormat(
+                    shape = JsonFormat.Shape.NUMBER_INT,
+                    with = JsonFormat.Feature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS)
+            Duration fine) {}
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void shouldReadADurationInTheUnitThatItIsWrittenIn(ObjectMapper mapper) {
+        Duration took = Duration.ofSeconds(5);
+        Spans all = new Spans(took, took, List.of(took), took, took);
+        assertEquals(all, readAs(Spans.class, all, mapper));
+    }
+
     record Login(
             @JsonFormat(with = JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS)
             Instant at) {}
