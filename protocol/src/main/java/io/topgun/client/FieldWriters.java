@@ -1,6 +1,7 @@
 package io.topgun.client;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -45,7 +46,8 @@ final class FieldWriters {
         private static List<Annotation> formatOf(@Nullable AnnotatedMember getter) {
             return getter == null
                     ? List.of()
-                    : Stream.of(getter.getAnnotation(JsonFormat.class), getter.getAnnotation(JsonSerialize.class))
+                    : Stream.of(JsonFormat.class, JsonSerialize.class, JsonTypeInfo.class)
+                            .<Annotation>map(getter::getAnnotation)
                             .filter(Objects::nonNull)
                             .toList();
         }
@@ -68,10 +70,7 @@ final class FieldWriters {
         if (field == null || field.format().isEmpty() || value == null) {
             return value;
         }
-        // As 42 for a long.
-        Object given = value instanceof Integer whole && boxed(field.type()) == Long.class
-                ? (Object) whole.longValue()
-                : value;
+        Object given = as(field.type(), value);
         Iterator<PropertyWriter> properties = mapper.getSerializerProviderInstance()
                 .findValueSerializer(field.owner())
                 .properties();
@@ -82,6 +81,14 @@ final class FieldWriters {
             }
         }
         return value;
+    }
+
+    /** As 42 for a long, or a day for an optional one. */
+    private static Object as(JavaType field, Object value) {
+        if (field.hasRawClass(Optional.class) && field.isReferenceType() && !(value instanceof Optional)) {
+            return Optional.of(as(field.getContentType(), value));
+        }
+        return value instanceof Integer whole && boxed(field) == Long.class ? (Object) whole.longValue() : value;
     }
 
     /** Any value will do that reads as the declared type, as an {@code int} for a {@code long} or a map for a record. */

@@ -75,6 +75,35 @@ class FieldFormatsTest {
         }
     }
 
+    @Test
+    void shouldTakeAValueForAFieldThatMayBeEmpty() {
+        assertEquals(
+                "m?{\"paid\":\"28.02.2026\"}",
+                orders.select("m", Map.of("paid", DAY), LIMITS).name());
+    }
+
+    interface Payment {}
+
+    record Card(int number) implements Payment {}
+
+    record Sale(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Card.class))
+            Payment last,
+
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Card.class))
+            List<Payment> all) {}
+
+    @Test
+    void shouldUpdateWithTheIdsOfTypesThatAFieldAsksFor() {
+        EntryCodec<Sale> sales = new EntryCodec<>(mapper, Sale.class);
+        Sale sale = new Sale(new Card(1), List.of(new Card(2)));
+        FieldsCell set = (FieldsCell)
+                sales.set(sale, stamp -> Life.FOREVER, Optional.empty(), LIMITS).apply(STAMP);
+        FieldsCell updated = (FieldsCell) sales.update(Map.of("last", sale.last(), "all", sale.all()), LIMITS)
+                .apply(STAMP);
+        assertArrayEquals(set.values(), updated.values());
+    }
+
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
     @JsonSubTypes({@JsonSubTypes.Type(Invoice.class), @JsonSubTypes.Type(Note.class)})
     sealed interface Paper {}
