@@ -165,12 +165,14 @@ final class ClientCore implements Connection.Owner {
     }
 
     /** Opens a map again for a write, which may depend on what its key showed: also where that was fetched, or another handle has opened it anew. */
-    void open(Live<?> live, String key) {
-        turns.execute(() -> {
-            Optional<Cell> shown = live.replica.cell(key);
-            open(live);
-            shown.filter(it -> live.replica.isBehind()).ifPresent(it -> receding.showAhead(live.replica, key, it));
-        });
+    void openIfReleased(Live<?> live, String key) {
+        if (live.replica.isReleased()) {
+            turns.execute(() -> {
+                Optional<Cell> shown = live.replica.cell(key);
+                open(live);
+                shown.filter(it -> live.replica.isBehind()).ifPresent(it -> receding.showAhead(live.replica, key, it));
+            });
+        }
     }
 
     /** Opens a map again if it was let go of, with the cells that it had. */
@@ -226,20 +228,29 @@ final class ClientCore implements Connection.Owner {
         });
     }
 
-    /** The same by a handle, whose map is in use again if it was released and is not let go of yet. */
-    <R> R write(Replica by, Function<Sender, R> write) {
+    /** The same by a handle, whose map is in use again if it was released: also while the write was made. */
+    <R> R write(Live<?> by, String key, Function<Sender, R> write) {
         return write(sender -> {
+            openIfReleased(by, key);
             leaving.remove(by.name());
             return write.apply(sender);
         });
     }
 
     /** The same, unless the key has come to hold something else than what the delta was made from. */
-    Optional<CompletableFuture<Level>> writeOver(
-            Cell before, Replica replica, String key, Function<Stamp, Cell> delta) {
-        return turns.call(() -> replica.known(key)
-                .filter(before::equals)
-                .map(same -> write(replica, sender -> sender.submit(replica, key, delta))));
+    Optional<CompletableFuture<Level>> writeOver(Cell before, Live<?> by, String key, Function<Stamp, Cell> delta) {
+        return write(
+                by,
+                key,
+                sender -> by.replica
+                        .known(key)
+                        .filter(before::equals)
+                        .map(same -> sender.submit(by.replica, key, delta)));
+    }
+
+    /** A future for one caller, whose callbacks hold up no other's. */
+    CompletableFuture<Void> apart(CompletableFuture<Void> shared) {
+        return shared.isDone() ? shared.copy() : shared.whenCompleteAsync((done, failure) -> {}, turns::outside);
     }
 
     /** Has a map show an entry as the cluster has it, and gives what is seen then; in one turn, as its replica may become another. */

@@ -30,6 +30,8 @@ final class Listeners {
                 listener.accept(keys);
             } catch (Throwable e) { // Kotlin and Scala throw checked ones undeclared
                 LOG.log(Level.ERROR, "A listener of map " + map + " failed", e);
+            } finally {
+                var unused = Thread.interrupted(); // as one sets it again that has caught it; it is not the next one's
             }
         }
     }

@@ -55,7 +55,7 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /** Done when the server has sent everything for the first time; fails if it does not serve this map. */
     public final CompletableFuture<Void> synced() {
-        return replica.synced().copy();
+        return client.apart(replica.synced());
     }
 
     /** Whether the map is live: complete as of a moment ago. */
@@ -134,7 +134,7 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /** Writes to a key. What is wrong with that fails the future, whoever finds out. */
     final CompletableFuture<Level> write(String key, Supplier<Function<Sender, CompletableFuture<Level>>> write) {
-        return attempt(key, () -> client.write(replica, write.get()));
+        return attempt(key, () -> client.write(this, key, write.get()));
     }
 
     private void checkKey(String key) {
@@ -149,9 +149,7 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
     final CompletableFuture<Level> attempt(String key, Supplier<CompletableFuture<Level>> write) {
         try {
             checkKey(key);
-            if (replica.isReleased()) {
-                client.open(this, key); // else nobody here would see what is written, nor what it meets
-            }
+            client.openIfReleased(this, key); // else the write would not see what it meets
             return write.get();
         } catch (ProtocolException e) {
             return CompletableFuture.failedFuture(replica.map().refused(key, e));

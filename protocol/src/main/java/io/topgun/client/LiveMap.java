@@ -136,12 +136,12 @@ public final class LiveMap<T> extends Live<T> {
         while (replica.known(key).orElse(null) instanceof ValueCell whole && whole.isVisible(replica.nowMs())) {
             Function<Stamp, Cell> delta = codec.rewrite(whole, fields, client.limits());
             codec.check(whole, delta);
-            Optional<CompletableFuture<Level>> write = client.writeOver(whole, replica, key, delta);
+            Optional<CompletableFuture<Level>> write = client.writeOver(whole, this, key, delta);
             if (write.isPresent()) {
                 return write.get();
             }
         }
-        return client.write(replica, sender -> sender.afterRemovals(replica, key));
+        return client.write(this, key, sender -> sender.afterRemovals(replica, key));
     }
 
     public CompletableFuture<Level> delete(String key) {

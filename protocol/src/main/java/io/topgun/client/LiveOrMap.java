@@ -75,10 +75,10 @@ public final class LiveOrMap<T> extends Live<List<T>> {
     /** Compares before its turn, as that takes long where there are many, and an application's {@code equals} may wait. */
     private CompletableFuture<Level> remove(String key, Predicate<byte[]> isIt) {
         return seen(replica, key, isIt).map(this::parts).orElse(List.of()).stream()
-                .map(seen -> client.write(replica, sender -> sender.remove(replica, key, seen))
+                .map(seen -> client.write(this, key, sender -> sender.remove(replica, key, seen))
                         .orElseGet(() -> remove(key, isIt)))
                 .reduce((some, more) -> some.thenCombine(more, BinaryOperator.minBy(Comparator.<Level>naturalOrder())))
-                .orElseGet(() -> client.write(replica, sender -> sender.afterRemovals(replica, key)));
+                .orElseGet(() -> client.write(this, key, sender -> sender.afterRemovals(replica, key)));
     }
 
     /** Each for one operation: a value has a tag for each time that it was added. */

@@ -324,6 +324,25 @@ class LiveMapTest {
     }
 
     @Test
+    void shouldLetWhatHangsOnBeingSyncedWaitForAnotherWhoDoes() throws Exception {
+        LiveMap<Object> map = map(Object.class);
+        CompletableFuture<Void> first = map.synced();
+        CompletableFuture<Void> second = map.synced().thenRun(first::join);
+        map.replica.complete();
+        second.get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldNotPassTheInterruptOfAListenerOnToTheNext() throws Exception {
+        LiveMap<Object> map = map(Object.class);
+        CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
+        map.subscribe(changes -> Thread.currentThread().interrupt());
+        map.subscribe(changes -> isInterrupted.complete(Thread.currentThread().isInterrupted()));
+        write(map.set("a", 1));
+        assertFalse(isInterrupted.get(10, TimeUnit.SECONDS));
+    }
+
+    @Test
     void shouldCallBackWithTheClassLoaderOfWhoConnected() throws Exception {
         ClassLoader own = Thread.currentThread().getContextClassLoader();
         CompletableFuture<Optional<String>> inherited = new CompletableFuture<>();

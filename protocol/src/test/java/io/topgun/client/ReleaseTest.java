@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.sun.net.httpserver.HttpServer;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Life;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -125,6 +127,34 @@ class ReleaseTest {
         assertEquals(List.of("x"), tags.get("k"));
         assertFalse(tags.remove("k", "x").isDone());
         assertEquals(List.of(), tags.get("k"));
+    }
+
+    /** A value of an application that does something else when it is written. */
+    private record Busy(Runnable meanwhile) {
+        @JsonValue
+        String value() {
+            meanwhile.run();
+            return "x";
+        }
+    }
+
+    @Test
+    void shouldShowAWriteWhoseMapIsLetGoWhileItsValueIsWritten() {
+        LiveOrMap<Object> tags = new LiveOrMap<>(client.replica("tags", MapKind.SETS), Object.class, client);
+        assertFalse(tags.add("k", new Busy(() -> client.release("tags"))).isDone());
+        assertEquals(List.of("x"), tags.get("k"));
+        assertFalse(tags.remove("k", "x").isDone());
+    }
+
+    @Test
+    void shouldKeepAnUpdateOfAValueWhoseMapIsLetGoWhileItIsWritten() {
+        byte[] empty = {(byte) 0xa0};
+        map.replica.slice(Partitions.of("a")).merge("a", ValueCell.set(Stamp.of(1, 0, "w"), empty, Life.FOREVER));
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Busy releasing = new Busy(() -> assertTrue(!isFirst.getAndSet(false) || client.release("m")));
+        assertFalse(map.update("a", Map.of("first", releasing)).isDone());
+        assertFalse(map.update("a", Map.of("second", 2)).isDone());
+        assertEquals(Optional.of(Map.of("first", "x", "second", 2)), map.get("a"));
     }
 
     @Test
