@@ -78,9 +78,13 @@ public record NodeInfo(
         return fault.equals(HANGS);
     }
 
-    /** Whether it answers, as its disk does, and its links carry what is written: else its replicas are live, but behind. */
+    /** Whether its disk or its links do not carry what is written: its replicas may be live, but are behind. */
+    public boolean lags() {
+        return hangs() || fault.equals(CONGESTED);
+    }
+
     boolean keepsUp() {
-        return isReachable && !hangs() && !fault.equals(CONGESTED);
+        return isReachable && !lags();
     }
 
     /** What its fault means and what that is, as {@code takes no writes: the disk ...}. */
@@ -119,7 +123,8 @@ public record NodeInfo(
                 id, storeId, incarnation, url, isReachable, isLeaving, now, memory, fault, failedMs, replicas);
     }
 
-    NodeInfo fault(String why) {
+    /** The same with another fault, or none. */
+    public NodeInfo fault(String why) {
         return new NodeInfo(
                 id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, why, failedMs, replicas);
     }

@@ -148,7 +148,7 @@ public final class Readiness {
                 .thenAccept(this::warn);
     }
 
-    private boolean isDispensable(ClusterView view) {
+    boolean isDispensable(ClusterView view) {
         return view.isKnownToLeave() && neededFor(view).isEmpty();
     }
 
@@ -240,15 +240,21 @@ public final class Readiness {
 
     /** The partitions here that are live on too few of the nodes that stay. A silence may pass, and does not make fewer enough. */
     private List<Integer> neededFor(ClusterView view) {
-        long wanted = Math.min(Math.min(REMAINING, replicas), notLeaving(view).count());
+        long staying = notLeaving(view).count();
+        long sound = notLeaving(view).filter(node -> !node.lags()).count();
         Replicas own = view.own().replicas();
         return IntStream.range(0, Partitions.COUNT)
-                .filter(partition -> own.of(partition).isRunning() && lasting(partition, view) < wanted)
+                .filter(partition -> own.of(partition).isRunning() && isNeeded(partition, view, staying, sound))
                 .boxed()
                 .toList();
     }
 
-    private static int lasting(int partition, ClusterView view) {
-        return Math.max(0, view.heirs(partition).size() - (view.moving().contains(partition) ? 1 : 0));
+    /** One that lags counts only where no other could be made beside it, on one of so many sound nodes. */
+    private boolean isNeeded(int partition, ClusterView view, long staying, long sound) {
+        List<NodeInfo> heirs = view.heirs(partition);
+        int lasting = Math.max(0, heirs.size() - (view.moving().contains(partition) ? 1 : 0));
+        long behind = heirs.stream().filter(NodeInfo::lags).count();
+        return lasting < Math.min(Math.min(REMAINING, replicas), staying)
+                || Math.max(0, lasting - behind) < Math.min(Math.min(REMAINING, replicas - behind), sound);
     }
 }

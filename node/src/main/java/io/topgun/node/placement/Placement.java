@@ -28,6 +28,7 @@ final class Placement {
     private final ToIntFunction<String> besides;
     private final ToIntFunction<String> capacity;
     private final Set<String> closed;
+    private final Set<String> lagging;
 
     /**
      * The rule for some number of replicas per partition.
@@ -36,9 +37,14 @@ final class Placement {
      * @param besides how many slots a node has besides those that the rule is shown, of other partitions
      * @param capacity for how many slots a node has memory: none moves to it beyond that, nor is placed there while another node has some
      * @param closed nodes that are to take no more for now, as where a disk hangs: the same holds for them
+     * @param lagging nodes whose replicas are behind though they are live: the last but one that keeps up is not taken from beside them
      */
     Placement(
-            int replicationFactor, ToIntFunction<String> besides, ToIntFunction<String> capacity, Set<String> closed) {
+            int replicationFactor,
+            ToIntFunction<String> besides,
+            ToIntFunction<String> capacity,
+            Set<String> closed,
+            Set<String> lagging) {
         if (replicationFactor < 1) {
             throw new IllegalArgumentException("Replication factor " + replicationFactor);
         }
@@ -46,6 +52,7 @@ final class Placement {
         this.besides = besides;
         this.capacity = capacity;
         this.closed = closed;
+        this.lagging = lagging;
     }
 
     /**
@@ -101,11 +108,26 @@ final class Placement {
                     && !touched.contains(partition)
                     && allLive.test(partition)) {
                 Map.Entry<String, Slot> going = firstToGo(partition, held, ended, sizes);
-                surplus.add(going.getValue());
-                sizes.merge(going.getKey(), -1, Integer::sum);
+                if (ended.contains(going.getValue()) || mayGo(going.getKey(), partition, held)) {
+                    surplus.add(going.getValue());
+                    sizes.merge(going.getKey(), -1, Integer::sum);
+                }
             }
         }
         return surplus;
+    }
+
+    /** Whether a partition can do without its replica on a node: beside one that lags, no write is replicated by a single other. */
+    private boolean mayGo(String from, int partition, Map<String, Set<Slot>> held) {
+        if (lagging.isEmpty() || lagging.contains(from)) {
+            return true;
+        }
+        List<String> others = held.entrySet().stream()
+                .filter(node -> !node.getKey().equals(from) && holds(node.getValue(), partition))
+                .map(Map.Entry::getKey)
+                .toList();
+        long keepingUp = others.stream().filter(node -> !lagging.contains(node)).count();
+        return keepingUp >= Math.min(2, others.size());
     }
 
     /** Which node gives up which slot of a partition: first one that has too little memory; among equally full ones the one that ranks it lowest. */
@@ -160,7 +182,9 @@ final class Placement {
                 continue;
             }
             Slot slot = offer.next();
-            if (!touched.contains(slot.partition()) && allLive.test(slot.partition())) {
+            if (!touched.contains(slot.partition())
+                    && allLive.test(slot.partition())
+                    && mayGo(from, slot.partition(), held)) {
                 home(slot.partition(), held, sizes, share, need).ifPresent(to -> {
                     moves.put(slot, to);
                     touched.add(slot.partition());

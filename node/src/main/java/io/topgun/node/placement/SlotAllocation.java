@@ -76,7 +76,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
             return noHome();
         }
         Map<String, Set<Slot>> held = held(current, now);
-        Placement placement = placement(now, Room.of(now), NodeInfo::hangs);
+        Placement placement = placement(now, Room.of(now), node -> false);
         Optional<String> plan = target.filter(node -> held.containsKey(node) && placement.mayHold(slot, node, held));
         // The coordinator itself asks for a new home for all that a node had, which may be about to come back.
         if (!demand.isWanted(slot.partition(), now, plan.isPresent() || current.containsKey(requester))) {
@@ -103,11 +103,8 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
      * may ask for another number, of which it is in the way.
      */
     private void startDormant(int partition, Map<ActorRef, IndexedSeq<String>> current, ClusterView now) {
-        Set<String> without = now.nodes().stream()
-                .filter(node ->
-                        !node.isLeaving() && !node.replicas().of(partition).isRunning())
-                .map(node -> node.id().address())
-                .collect(Collectors.toSet());
+        Set<String> without = addresses(
+                now, node -> !node.isLeaving() && !node.replicas().of(partition).isRunning());
         current.forEach((region, ids) -> {
             if (without.contains(node(region))) {
                 CollectionConverters.asJava(ids).stream()
@@ -121,12 +118,19 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     private Placement placement(ClusterView now, Room room, Predicate<NodeInfo> takesNone) {
         Map<String, Integer> capacities = new HashMap<>();
         now.nodes().forEach(node -> capacities.put(node.id().address(), room.capacity(node)));
-        Set<String> closed = now.nodes().stream()
-                .filter(takesNone)
+        return new Placement(
+                replicationFactor,
+                stripe::ofOthers,
+                node -> capacities.getOrDefault(node, Partitions.COUNT),
+                addresses(now, takesNone.or(NodeInfo::lags)),
+                addresses(now, NodeInfo::lags));
+    }
+
+    private static Set<String> addresses(ClusterView now, Predicate<NodeInfo> such) {
+        return now.nodes().stream()
+                .filter(such)
                 .map(node -> node.id().address())
                 .collect(Collectors.toSet());
-        return new Placement(
-                replicationFactor, stripe::ofOthers, node -> capacities.getOrDefault(node, Partitions.COUNT), closed);
     }
 
     /** A failure would be logged each time, an answer that never comes is not: who still wants it asks again. */
@@ -159,7 +163,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         int movesMax = stripe.knowsOthers() && areHeardOf(held.keySet(), now) ? stripe.partOf(MOVES_MAX) - lacking : 0;
         planned.keySet().removeIf(slot -> !moving.contains(slot) && allLive.test(slot.partition())); // came to nothing
         Map<String, Set<Slot>> then = afterwards(held, moving);
-        Placement placement = placement(now, room, node -> node.hangs() || isComingBack(node, now));
+        Placement placement = placement(now, room, node -> isComingBack(node, now));
         Set<Integer> unread =
                 slots(then, now, ReplicaState.STORED).map(Slot::partition).collect(Collectors.toSet());
         Set<Slot> ended = slots(then, now, ReplicaState.HANDED_OVER).collect(Collectors.toSet());
@@ -196,7 +200,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
 
     /** One that only sharding knows makes the shares smaller, and is not among those by which a partition is found to lack a replica. */
     private static boolean areHeardOf(Set<String> nodes, ClusterView now) {
-        return now.nodes().stream().map(node -> node.id().address()).toList().containsAll(nodes);
+        return addresses(now, node -> true).containsAll(nodes);
     }
 
     /** A replica is live until it has handed over, and a node that leaves meanwhile would count on it. */

@@ -335,6 +335,8 @@ public final class Vacancies implements Demand {
         int handedOver = 0;
         int kept = 0;
         int stuck = 0;
+        int behind = 0;
+        int better = 0;
         boolean isLive = false;
         boolean isAboutToBe = false;
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
@@ -345,6 +347,8 @@ public final class Vacancies implements Demand {
             boolean hadIt = holders.had(node, partition);
             running += isRunning ? 1 : 0;
             stuck += isRunning && node.hangs() && state != ReplicaState.LIVE ? 1 : 0;
+            behind += state == ReplicaState.LIVE && node.lags() ? 1 : 0;
+            better += isReadable && !node.lags() ? 1 : 0;
             empty += state == ReplicaState.NEW ? 1 : 0;
             here += hadIt ? 1 : 0;
             returned += hadIt && isReadable ? 1 : 0;
@@ -373,7 +377,7 @@ public final class Vacancies implements Demand {
             kept += keeps(node, partition) ? 1 : 0;
         }
         // Never more than wanted: of too many a live one would be taken away again.
-        int urgent = Math.min(URGENT + (isLive ? stuck : 0), wanted);
+        int urgent = Math.min(URGENT + (isLive ? stuck : 0) + Math.min(behind, better), wanted);
         int missing = Math.max(wanted - kept, urgent) - running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others.

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first of some nodes looks whether it is ready, and whether it may go. */
@@ -215,6 +216,28 @@ class ReadinessTest {
         assertThrows(TimeoutException.class, () -> leave.get(3, TimeUnit.SECONDS), "only one that stays has them");
         nodes.set(node(1, true, live), node(2, true, live), node(3, false, live), node(4, false, live));
         leave.get(20, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // Who else is there: live, or with nothing; with a ! where it lags.
+        "L L! -, true",
+        "L! L! -, true",
+        "L L! L, false",
+        "L! L! L -, false", // it has all its replicas
+        "L!, false",
+        "L L!, false",
+        "L L! -!, false",
+        "L! L! -!, false",
+    })
+    void shouldStayForAReplicaThatKeepsUpWhereThereCanBeOneMore(String others, boolean isNeeded) {
+        List<NodeInfo> all = new ArrayList<>(List.of(node(1, true, all(ReplicaState.LIVE))));
+        for (String other : others.split(" ", -1)) {
+            Replicas replicas = other.startsWith("L") ? all(ReplicaState.LIVE) : Replicas.NONE;
+            all.add(node(all.size() + 1, false, replicas).fault(other.endsWith("!") ? NodeInfo.HANGS : ""));
+        }
+        assertEquals(
+                isNeeded, !new Readiness(nodes, 3, () -> Awaited.NOBODY).isDispensable(new ClusterView(id(1), all)));
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class PlacementTest {
     private static final int FACTOR = 3;
     private static final int MOVES = 16;
 
-    private final Placement placement = new Placement(FACTOR, node -> 0, node -> Partitions.COUNT, Set.of());
+    private final Placement placement = new Placement(FACTOR, node -> 0, node -> Partitions.COUNT, Set.of(), Set.of());
     private final Map<String, Set<Slot>> held = new TreeMap<>();
 
     private void join(String node) {
@@ -175,6 +176,17 @@ class PlacementTest {
         Set<Slot> surplus = placement.surplus(held, Set.of(), partition -> true, Set.of(), MOVES);
         assertEquals(Set.of(0), partitions(surplus));
         assertEquals(1, surplus.size());
+    }
+
+    @Test
+    void shouldKeepASlotTooManyWhereOneThatKeepsUpWouldBeAlone() {
+        IntStream.rangeClosed(1, 4).forEach(i -> held.put(node(i), new HashSet<>(Set.of(new Slot(0, i - 1)))));
+        held.getOrDefault(node(1), Set.of()).add(new Slot(1, 0)); // the fullest
+        Function<Set<String>, Set<Slot>> surplusBeside =
+                lagging -> new Placement(FACTOR, node -> 0, node -> Partitions.COUNT, lagging, lagging)
+                        .surplus(held, Set.of(), partition -> true, Set.of(), MOVES);
+        assertEquals(Set.of(new Slot(0, 0)), surplusBeside.apply(Set.of(node(4))));
+        assertEquals(Set.of(), surplusBeside.apply(Set.of(node(3), node(4))));
     }
 
     @Test

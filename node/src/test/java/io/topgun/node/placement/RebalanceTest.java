@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
-import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
@@ -30,6 +29,8 @@ import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import scala.collection.immutable.IndexedSeq;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
@@ -46,6 +47,7 @@ class RebalanceTest {
     private final Map<ActorRef, Set<String>> homes = new HashMap<>();
     private final TreeSet<String> inProgress = new TreeSet<>();
     private final List<NodeInfo> told = new ArrayList<>();
+    private final Map<String, String> faults = new HashMap<>();
     private final List<Set<Integer>> announced = new ArrayList<>();
     private Demand demand = SeenNodes.vacancies(Map.of())::isWanted;
     private final Stripes stripes = new Stripes(8, announced::add);
@@ -79,7 +81,8 @@ class RebalanceTest {
             String address = region.path().address().hasLocalScope()
                     ? FOURTH
                     : region.path().address().toString();
-            told.add(new NodeInfo(new NodeId(address, 1), 1, 1, "", true, false, replicas));
+            told.add(new NodeInfo(new NodeId(address, 1), 1, 1, "", true, false, replicas)
+                    .fault(faults.getOrDefault(address, "")));
         });
     }
 
@@ -251,21 +254,36 @@ class RebalanceTest {
     }
 
     @Test
-    void shouldGiveNothingToANodeWhoseDiskHangsWhereAnotherCanTakeIt() {
+    void shouldTakeNoReplicaFromBesideOneThatLagsUntilThatHasCaughtUp() {
+        faults.put(SeenNodes.address(1), NodeInfo.HANGS);
+        tell();
+        movesUntilRest();
+        assertEquals(List.of(271, 271), List.of(size(2), size(3)));
+        assertTrue(size(1) <= 204, "it gives what it has too many of: " + size(1));
+
+        faults.clear();
+        tell();
+        movesUntilRest();
+        assertEquals(List.of(203, 203, 203, 204), sizes());
+    }
+
+    @Test
+    void shouldGiveANewNodeItsShareWhenAllOthersLag() {
+        IntStream.rangeClosed(1, 3).forEach(node -> faults.put(SeenNodes.address(node), NodeInfo.CONGESTED));
+        tell();
+        assertEquals(203, movesUntilRest());
+    }
+
+    private int size(int node) {
+        return homes.getOrDefault(REGIONS.of(node), Set.of()).size();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NodeInfo.HANGS, NodeInfo.CONGESTED})
+    void shouldGiveNothingToANodeThatLagsWhereAnotherCanTakeIt(String fault) {
         homes.put(REGIONS.of(5), new HashSet<>());
         tell();
-        hearOfTheFourth(node -> new NodeInfo(
-                node.id(),
-                1,
-                1,
-                "",
-                true,
-                false,
-                false,
-                Memory.UNKNOWN,
-                NodeInfo.HANGS,
-                0,
-                Replicas.NONE.with(0, ReplicaState.HANDED_OVER)));
+        hearOfTheFourth(node -> node.fault(fault).with(Replicas.NONE.with(0, ReplicaState.HANDED_OVER)));
         IntStream.range(0, Partitions.COUNT)
                 .forEach(partition ->
                         assertEquals(Optional.of(REGIONS.of(5)), askedByARegion(new Slot(partition, 3).id())));

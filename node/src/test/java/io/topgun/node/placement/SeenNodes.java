@@ -87,6 +87,10 @@ abstract class SeenNodes {
                 number, (key, node) -> node.with(node.replicas().with(Partitions.COUNT - 1, ReplicaState.ABSENT)));
     }
 
+    void trouble(int number, String fault) {
+        nodes.computeIfPresent(number, (key, node) -> node.fault(fault));
+    }
+
     void empty(int number) {
         node(number, 1, false, ReplicaState.ABSENT, -1);
     }

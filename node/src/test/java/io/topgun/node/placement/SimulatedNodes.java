@@ -126,7 +126,7 @@ final class SimulatedNodes {
                 Duration.ofSeconds(900),
                 Duration.ofSeconds(60),
                 grace);
-        placement = new Placement(replicas, node -> 0, node -> Partitions.COUNT, Set.of());
+        placement = new Placement(replicas, node -> 0, node -> Partitions.COUNT, Set.of(), Set.of());
         for (int number = 0; number < count; number++) {
             machines.add(new Machine(number));
         }

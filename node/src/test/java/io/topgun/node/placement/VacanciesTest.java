@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
-import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
@@ -13,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is to be started as nodes come and go. */
 class VacanciesTest extends SeenNodes {
@@ -127,26 +128,28 @@ class VacanciesTest extends SeenNodes {
         live(1, 0);
         live(2, 1);
         node(3, 1, false, ReplicaState.ABSENT, 2);
-        nodes.computeIfPresent(
-                3,
-                (number, node) -> new NodeInfo(
-                        node.id(),
-                        number,
-                        1,
-                        "",
-                        true,
-                        false,
-                        false,
-                        Memory.UNKNOWN,
-                        NodeInfo.HANGS,
-                        0,
-                        node.replicas()));
+        trouble(3, NodeInfo.HANGS);
         empty(4);
         assertEquals(Set.of(), missing());
         node(2, 1, true, ReplicaState.LIVE, 1);
         assertEquals(Set.of(3), missing());
         nodes.remove(4);
         assertEquals(Set.of(), missing(), "nobody could take it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NodeInfo.HANGS, NodeInfo.CONGESTED})
+    void shouldKeepNoPlaceWhereOneOfTheTwoThatAreLeftLags(String fault) {
+        live(1, 0);
+        live(2, 1);
+        live(3, 2);
+        trouble(3, fault);
+        empty(4);
+        assertEquals(Set.of(), missing());
+        node(2, 1, true, ReplicaState.LIVE, 1);
+        assertEquals(Set.of(3), missing());
+        trouble(4, fault);
+        assertEquals(Set.of(), missing(), "a copy there would be no better");
     }
 
     @Test
