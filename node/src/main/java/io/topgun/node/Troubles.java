@@ -9,13 +9,10 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.partition.Peers;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.persistence.rocksdb.StoreHealth;
-import io.topgun.persistence.rocksdb.StoreStats;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,10 +42,6 @@ final class Troubles {
     private volatile boolean takesWrites = true;
     private volatile Optional<String> whyWithoutClients = Optional.empty();
     private Kind told = Kind.NONE;
-    private @Nullable StoreStats worked;
-    /** When the store was last seen to work: a disk may hang for long before it fails. */
-    private long workedMs;
-
     private Set<NodeId> failingLinks = Set.of();
 
     Troubles(RocksPersistence store, NodeClock clock, Membership membership, DistributedDirectory directory) {
@@ -80,9 +73,7 @@ final class Troubles {
         clock.watch();
         ClusterView view = directory.view();
         StoreHealth health = store.health();
-        StoreStats stats = store.stats();
-        boolean hangs = disk.look(stats, health.waitingWrites());
-        noteWork(stats, !hangs && health.failure().isEmpty());
+        boolean hangs = disk.look(store.stats(), health.waitingWrites());
         Congestion.Finding links = network.look(view, peers::delay, NodeClock.awakeMs());
         if (disk.lookAtOthers(view.othersTakeWrites())) {
             goWithoutClients(NodeInfo.HANGS, sendAway);
@@ -96,15 +87,6 @@ final class Troubles {
         if (!membership.isEnding()) {
             tell(worst(health.failure(), hangs, wrongClock, links));
             tellFailingLinks(view, peers);
-        }
-    }
-
-    /** A commit counts from when it began: it has nothing of the time for which it hung. */
-    private void noteWork(StoreStats now, boolean isWell) {
-        StoreStats before = worked == null ? now : worked;
-        if (worked == null || isWell || now.commits() > before.commits()) {
-            workedMs = clock.nowMs() - TimeUnit.NANOSECONDS.toMillis(now.nanos() - before.nanos());
-            worked = now;
         }
     }
 
@@ -154,8 +136,10 @@ final class Troubles {
                     "This node takes no writes: {}. If its disk is full, make room, then start it again; if those of"
                             + " others are too, stop all before that. Else it may not start again: first try to export what no other node has",
                     trouble.why());
-            directory.fail(workedMs);
+            directory.fail(
+                    trouble.why(), clock.nowMs() - store.health().failedFor().toMillis());
+        } else {
+            directory.fault(trouble.why());
         }
-        directory.fault(trouble.why());
     }
 }

@@ -99,7 +99,7 @@ public record ClusterView(
     public boolean isFull() {
         for (NodeInfo node : nodes) { // no stream: it is asked for each frame of operations
             if (node.isFull()
-                    && !node.hasFailed()
+                    && !node.leavesWithBadDisk()
                     && (!node.hangs() || node.id().equals(self))) {
                 return true;
             }
@@ -116,7 +116,7 @@ public record ClusterView(
 
     /** How many nodes have a store that has not failed. */
     public long workingStores() {
-        return nodes.stream().filter(node -> node.failedMs() == 0).count();
+        return nodes.stream().filter(node -> !node.hasFailed()).count();
     }
 
     /** Whether every partition is live somewhere. */

@@ -142,8 +142,8 @@ public final class DistributedDirectory implements Directory {
     }
 
     /** Tells the cluster that this node's store has failed, so that it counts as leaving. */
-    public void fail(long atMs) {
-        change(self -> self.failed(atMs));
+    public void fail(String why, long atMs) {
+        change(self -> self.fault(why).failed(atMs));
     }
 
     private void change(UnaryOperator<NodeInfo> how) {

@@ -30,7 +30,7 @@ public final class KnownNodes {
             if (node.isLeaving()) {
                 stores.remove(address);
             }
-            if (!node.hasFailed()) {
+            if (!node.leavesWithBadDisk()) {
                 failed.remove(address);
             } else {
                 failed.add(address);

@@ -56,8 +56,13 @@ public record NodeInfo(
     }
 
     /** Whether it leaves with a disk that takes nothing, as one does whose store has failed. With a wrong clock it keeps up until it goes. */
-    boolean hasFailed() {
+    boolean leavesWithBadDisk() {
         return isLeaving && isFaulty() && !fault.startsWith(NodeClock.OUT_OF_BOUNDS);
+    }
+
+    /** Whether its store takes nothing until it is started again. An earlier version does not tell since when. */
+    public boolean hasFailed() {
+        return failedMs > 0 || (leavesWithBadDisk() && !hangs());
     }
 
     /** Whether its store has failed, and that of the other has not, or later. */

@@ -154,8 +154,7 @@ public final class Room {
      */
     public boolean canWait(int partition) {
         return view.nodes().stream()
-                .anyMatch(node ->
-                        node.hasFailed() && !node.hangs() && node.replicas().of(partition) == ReplicaState.LIVE);
+                .anyMatch(node -> node.hasFailed() && node.replicas().of(partition) == ReplicaState.LIVE);
     }
 
     /** Counts up to so many more replicas of a partition on some nodes: where it is counted already, then where most is left. */

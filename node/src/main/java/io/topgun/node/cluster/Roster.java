@@ -50,7 +50,7 @@ public record Roster(long generation, Map<String, Replicas> had) {
         } else {
             for (NodeInfo node : view.nodes()) {
                 // One whose store has failed may stay for days, and gets nothing that is written.
-                boolean hasFailed = node.hasFailed() && !node.id().equals(view.self());
+                boolean hasFailed = node.leavesWithBadDisk() && !node.id().equals(view.self());
                 now.put(node.id().address(), hasFailed ? Replicas.NONE : node.replicas());
                 hasLostOne |= hasFailed && !hadNothing(node);
             }

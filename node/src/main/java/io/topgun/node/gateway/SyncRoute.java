@@ -78,9 +78,12 @@ public final class SyncRoute {
                 Compressor.create(metrics::saved),
                 loop -> turns.computeIfAbsent(loop, same -> LoopTurns.of(loop, grid::isCrowded, lastBookedMs)),
                 ports -> new Session(settings, host, grid, clock::nowMs, metrics, ports));
-        // A node that does not sync cannot say that two have done so.
-        Level together = alone == Level.PERSISTED ? Level.REPLICATED : alone;
-        directory.listen(view -> onView(view, view.workingStores() > 1 ? together : alone));
+        directory.listen(view -> onView(view, level(view, alone)));
+    }
+
+    /** The highest that clients are told. A node that does not sync cannot say that two have done so. */
+    static Level level(ClusterView view, Level alone) {
+        return alone == Level.PERSISTED && view.workingStores() > 1 ? Level.REPLICATED : alone;
     }
 
     private void onView(ClusterView view, Level reached) {

@@ -4,8 +4,6 @@ import io.topgun.node.cluster.ReplicaState;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Whether a replica that has no live sibling to read from goes on from what it has, or waits for one that may have something better. */
 final class Precedence {
@@ -17,14 +15,14 @@ final class Precedence {
     private boolean areLiveOnesBehind;
     /** Since when the own store takes nothing. */
     private long failedMs = Long.MAX_VALUE;
-    /** The addresses of the live siblings that take writes, or that did so last. */
-    private Set<String> goneOn = Set.of();
+    /** The live siblings that take writes, or that did so last. */
+    private List<Sibling> goneOn = List.of();
     /** Whether they still do. */
     private boolean doGoOn;
     /** When they did last. */
     private long goneOnMs = NEVER;
-    /** Whether they are all back without what they had: then they wait for this one. */
-    private boolean haveLostAll;
+    /** Whether they are all back without what they had, or one with the same store, which had nothing: then they wait for this one. */
+    private boolean bringNothing;
     /** Who has not told yet what it has may be the one to read from. */
     private boolean areAllKnown;
     /** When there was a live sibling last. */
@@ -57,15 +55,20 @@ final class Precedence {
     }
 
     private void noteWhoGoesOn(List<Sibling> now, long nowMs) {
-        Set<String> going = addresses(now, it -> it.state() == ReplicaState.LIVE && it.store() == Sibling.Store.WORKS);
+        List<Sibling> going = now.stream()
+                .filter(it -> it.state() == ReplicaState.LIVE && it.store() == Sibling.Store.WORKS)
+                .toList();
         goneOnMs = doGoOn ? nowMs : goneOnMs;
         doGoOn = !going.isEmpty();
         goneOn = doGoOn ? going : goneOn;
-        haveLostAll = addresses(now, it -> it.state() == ReplicaState.NEW).containsAll(goneOn);
+        List<Sibling> empty =
+                now.stream().filter(it -> it.state() == ReplicaState.NEW).toList();
+        bringNothing = addresses(empty).containsAll(addresses(goneOn))
+                || empty.stream().anyMatch(it -> goneOn.stream().anyMatch(was -> was.storeId() == it.storeId()));
     }
 
-    private static Set<String> addresses(List<Sibling> siblings, Predicate<Sibling> such) {
-        return siblings.stream().filter(such).map(it -> it.id().address()).collect(Collectors.toSet());
+    private static List<String> addresses(List<Sibling> siblings) {
+        return siblings.stream().map(it -> it.id().address()).toList();
     }
 
     /** The own store has failed, now or earlier. */
@@ -101,7 +104,7 @@ final class Precedence {
     private boolean mayOthersComeBackWithMore(long nowMs) {
         return failedMs < goneOnMs
                 && nowMs - liveSeenMs < Math.min(goneOnMs - failedMs, patience.recoveryMs())
-                && !haveLostAll;
+                && !bringNothing;
     }
 
     /** So may one that was live and went before this one had all. */

@@ -134,7 +134,7 @@ final class Holders {
     private boolean brings(NodeInfo node, int partition) {
         return switch (node.replicas().of(partition)) {
             case LIVE -> true;
-            case RETURNING -> node.failedMs() == 0 || had(node, partition); // else it waits itself
+            case RETURNING -> !node.hasFailed() || had(node, partition); // else it waits itself
             case HANDED_OVER -> false;
             case ABSENT, STORED, NEW -> (!node.isLeaving() || node.isFaulty()) && had(node, partition);
         };

@@ -6,6 +6,7 @@ import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Replicas;
+import io.topgun.protocol.Level;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,24 @@ class SyncRouteTest {
         assertEquals(List.of("http://b"), SyncRoute.addresses(one, both));
         ClusterView all = new ClusterView(own, List.of(leaving("a"), leaving("b")));
         assertEquals(both, SyncRoute.addresses(all, List.of("http://b")));
+    }
+
+    private static Level level(Level alone, NodeInfo... others) {
+        List<NodeInfo> all =
+                Stream.concat(Stream.of(node("a", true)), Stream.of(others)).toList();
+        return SyncRoute.level(new ClusterView(new NodeId("a", 1), all), alone);
+    }
+
+    @Test
+    void shouldPromiseASecondDiskOnlyWhereOneMayTakeWrites() {
+        NodeInfo failed = node("b", true).failed(1);
+        NodeInfo failedOfAnEarlierVersion = leaving("b").fault("no space left on device");
+        assertEquals(Level.PERSISTED, level(Level.PERSISTED));
+        assertEquals(Level.PERSISTED, level(Level.PERSISTED, failed));
+        assertEquals(Level.PERSISTED, level(Level.PERSISTED, failedOfAnEarlierVersion));
+        assertEquals(Level.REPLICATED, level(Level.PERSISTED, failed, node("c", true)));
+        assertEquals(Level.REPLICATED, level(Level.PERSISTED, leaving("b").fault(NodeInfo.HANGS)));
+        assertEquals(Level.APPLIED, level(Level.APPLIED, node("b", true)));
     }
 
     private static NodeInfo leaving(String name) {

@@ -31,12 +31,14 @@ class FailedStoresTest {
         final int number;
         final PartitionState state = Histories.state();
         Following following = new Following(Recovered.COPY, PATIENCE);
+        long storeId;
         long failedMs;
         /** Whether it waits for its journal to be read. */
         boolean isStored;
 
         Replica(int number) {
             this.number = number;
+            this.storeId = number;
         }
 
         void fail() {
@@ -55,7 +57,7 @@ class FailedStoresTest {
         NodeInfo info() {
             Replicas all = new Replicas(String.valueOf(letter()).repeat(Partitions.COUNT));
             NodeId id = new NodeId("node-" + number, 1);
-            return new NodeInfo(id, number, 1, "", true, failedMs > 0, false, Memory.UNKNOWN, "", failedMs, all);
+            return new NodeInfo(id, storeId, 1, "", true, failedMs > 0, false, Memory.UNKNOWN, "", failedMs, all);
         }
 
         void look(List<NodeInfo> nodes) {
@@ -142,8 +144,29 @@ class FailedStoresTest {
     @Test
     void shouldNotWaitForOneThatIsBackWithNothing() {
         twoFailInTurn();
+        c.storeId = 33;
         c.following = new Following(Recovered.NOTHING, PATIENCE);
         assertEquals("rLn", after(2));
+    }
+
+    /** The one that is back waits for whoever may have something, and its node is not ready meanwhile. */
+    @Test
+    void shouldNotWaitForAllWhereOneIsBackThatNeverHadAnything() {
+        a.fail();
+        assertEquals("rLL", after(100));
+        up.remove(c);
+        b.following = new Following(Recovered.NOTHING, PATIENCE);
+        assertEquals("Ln", after(2));
+    }
+
+    @Test
+    void shouldWaitForTheOtherWhereOneIsBackWithANewDisk() {
+        a.fail();
+        assertEquals("rLL", after(100));
+        up.remove(c);
+        b.storeId = 22;
+        b.following = new Following(Recovered.NOTHING, PATIENCE);
+        assertEquals("rn", after(25));
     }
 
     @Test

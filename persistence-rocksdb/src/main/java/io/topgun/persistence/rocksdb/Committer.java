@@ -1,6 +1,7 @@
 package io.topgun.persistence.rocksdb;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -30,6 +31,12 @@ final class Committer implements Runnable {
     private volatile StoreStats stats = new StoreStats(0, 0, 0, 0);
     private volatile @Nullable RocksStoreException failure;
     private volatile int committing;
+    /** Of the commit under way, or the last: about when the first of its writes came, and when it began and ended. */
+    private volatile long gatheredNanos;
+
+    private long startNanos = System.nanoTime();
+    private long endNanos = startNanos;
+    private long failedNanos;
 
     Committer(CommitQueue queue, Batch batch, Log log, Executor completions) {
         this.queue = queue;
@@ -52,6 +59,9 @@ final class Committer implements Runnable {
 
     private void commit(List<Write> writes) {
         long start = System.nanoTime();
+        // Right behind another one it has what came while that took its time.
+        gatheredNanos = start - endNanos < endNanos - startNanos ? startNanos : start;
+        startNanos = start;
         RocksStoreException failed = null;
         committing = writes.size();
         try {
@@ -66,6 +76,7 @@ final class Committer implements Runnable {
         } finally {
             batch.clear();
             committing = 0;
+            endNanos = System.nanoTime();
         }
         complete(new Completion(writes, failed));
     }
@@ -97,7 +108,15 @@ final class Committer implements Runnable {
 
     /** Makes the store read-only; the first cause is the one that is kept. */
     synchronized void fail(RocksStoreException cause) {
-        if (failure == null) failure = cause;
+        if (failure == null) {
+            failedNanos = committing > 0 ? gatheredNanos : System.nanoTime();
+            failure = cause;
+        }
+    }
+
+    /** For how long a store that has failed has taken nothing, with the time for which its disk hung before; else zero. */
+    synchronized Duration failedFor() {
+        return Duration.ofNanos(failure == null ? 0 : System.nanoTime() - failedNanos);
     }
 
     Optional<RocksStoreException> failure() {

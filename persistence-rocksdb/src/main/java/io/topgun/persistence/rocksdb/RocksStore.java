@@ -215,7 +215,10 @@ final class RocksStore implements AutoCloseable {
 
     /** The state of the store as it was last seen; never waits. */
     StoreHealth health() {
-        return new StoreHealth(closing ? Optional.of(CLOSED) : failure(), queue.size() + committer.committing());
+        return new StoreHealth(
+                closing ? Optional.of(CLOSED) : failure(),
+                committer.failedFor(),
+                queue.size() + committer.committing());
     }
 
     /**

@@ -20,12 +20,15 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
@@ -307,6 +310,34 @@ class StoreTest {
         try (TestStore again = new TestStore(dir)) {
             await(again.append("p", 2, "b"));
             assertEquals(List.of("a", "b"), again.texts("p"));
+        }
+    }
+
+    /** Siblings rank by it who has most. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDateAFailureBackToWhenItsDiskBeganToHang(boolean isHungCommitKept) throws InterruptedException {
+        Gate gate = new Gate();
+        AtomicInteger kept = new AtomicInteger(isHungCommitKept ? 1 : 0);
+        try (TestStore store = new TestStore(
+                        TestStore.settings(dir),
+                        log -> gate.before(rows -> {
+                            if (kept.getAndDecrement() <= 0) throw new RocksDBException("the disk is on fire");
+                            log.write(rows);
+                        }));
+                gate) {
+            Thread.sleep(50); // at rest it lacks nothing
+            long before = System.nanoTime();
+            var unused = store.append("p", 1, "a");
+            Gate.awaitLatch(gate.reached);
+            long hung = System.nanoTime();
+            CompletableFuture<Void> behind = store.append("q", 1, "b");
+            Thread.sleep(1_000);
+            gate.close();
+            assertThrows(CompletionException.class, () -> await(behind));
+            long least = System.nanoTime() - hung;
+            long failedFor = store.store().health().failedFor().toNanos();
+            assertTrue(least <= failedFor && failedFor <= System.nanoTime() - before, failedFor + " ns");
         }
     }
 
