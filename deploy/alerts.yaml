@@ -16,11 +16,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has not as many members as there are nodes running: the cluster is split, or has met another.'
       - alert: TopGunPartitionsWithoutReplica
-        # A node that has not joined yet sees none.
-        expr: max by (job) (topgun_partitions{live="0"} and on (job, instance) process_uptime_seconds > 180) > 0
+        # A node that has not joined yet sees none, and fewer members than others do.
+        expr: >-
+          max by (job) (topgun_partitions{live="0"}
+            and on (job, instance) process_uptime_seconds > 180
+            and on (job, instance) (topgun_nodes == on (job) group_left () max by (job) (topgun_nodes))) > 0
         for: 1m
         labels: { severity: critical }
-        annotations: { summary: '{{ $value }} partitions of {{ $labels.job }} can be neither read nor written.' }
+        annotations: { summary: '{{ $value }} partitions of {{ $labels.job }} are live on no node that keeps up; /status says why.' }
       - alert: TopGunPartitionsWithOneReplica
         expr: max by (job) (topgun_partitions{live="1"}) > 0 # yours: not for a single node
         for: 5m
@@ -52,10 +55,12 @@ groups:
         annotations: { summary: 'Who asks {{ $labels.job }} for a lock gets no decision.' }
       - alert: TopGunLockVoterLacking
         # By its own word, as the others still count a voter that cannot use its log.
-        expr: count by (job) (topgun_lock_voters > 0) < 3 and max by (job) (topgun_nodes) >= 3
+        expr: >-
+          count by (job) (topgun_lock_voters > 0) < max by (job) (topgun_lock_voters)
+          or count by (job) (topgun_lock_voters > 0) < 3 and max by (job) (topgun_nodes) >= 3
         for: 10m
         labels: { severity: warning }
-        annotations: { summary: '{{ $value }} nodes of {{ $labels.job }} decide about locks: no more may be lost.' }
+        annotations: { summary: 'Only {{ $value }} nodes of {{ $labels.job }} decide about locks: stop none of them.' }
 
   - name: topgun-node
     rules:
@@ -93,7 +98,7 @@ groups:
         labels: { severity: critical }
         annotations: { summary: 'The heap of {{ $labels.instance }} is full: the whole cluster takes nothing but removals.' }
       - alert: TopGunHeapFilling
-        expr: topgun_heap_entries_bytes / on (job, instance) sum by (job, instance) (jvm_memory_max_bytes{area="heap"} > 0) > 0.5
+        expr: topgun_heap_entries_bytes / topgun_heap_max_bytes > 0.5
         for: 15m
         labels: { severity: warning }
         annotations: { summary: 'Entries take {{ $value | humanizePercentage }} of the heap of {{ $labels.instance }}.' }

@@ -63,6 +63,8 @@ final class NodeMetrics {
                 "What the entries of the live replicas here take, as reckoned; what is removed or has expired, too",
                 replicas,
                 r -> r.heapBytes().getSum());
+        // The pools of the JVM do not add up to it: under ZGC each tells the whole.
+        metrics.gauge("topgun.heap.max.bytes", "What the heap may grow to", Runtime.getRuntime(), Runtime::maxMemory);
         metrics.bind(replicas.metrics());
     }
 

@@ -17,6 +17,7 @@ final class Shipping {
     private final Followers followers = new Followers();
     private final Laps laps = new Laps();
     private long recoveredSeq;
+    private long recoveredOwnSeq;
 
     /** A log that is shipped, of this run of a node and its store. */
     Shipping(NodeInfo self, Lineage lineage, int tailBytesMax) {
@@ -39,14 +40,18 @@ final class Shipping {
         return !followers.hasSiblings() || followers.highWater() >= tail.writtenSeq();
     }
 
-    /** By how many events the log is ahead of all siblings. Not by those that it has recovered: it has only not been told who has these. */
+    /** By how many events the log is ahead of all siblings. Those that it has recovered count as one: most often it has only not been told who has these. */
     long lag() {
-        return isShipped() ? 0 : tail.writtenSeq() - Math.max(followers.highWater(), recoveredSeq);
+        long highWater = followers.highWater();
+        return isShipped()
+                ? 0
+                : tail.writtenSeq() - Math.max(highWater, recoveredSeq) + (highWater < recoveredOwnSeq ? 1 : 0);
     }
 
     /** The replica has recovered; who asked it before asks again. */
     void restart(PartitionState state) {
         recoveredSeq = state.seq();
+        recoveredOwnSeq = state.ownSeq();
         tail.restart(state.ownSeq(), state.seq());
         followers.restart();
     }

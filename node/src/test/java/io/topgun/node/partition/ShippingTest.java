@@ -198,14 +198,17 @@ class ShippingTest {
     }
 
     @Test
-    void shouldNeitherLagByWhatItHasRecoveredNorTakeItForShipped() {
+    void shouldLagByOneForAllThatItHasRecoveredUntilASiblingHasIt() {
         write("k1");
-        shipping.restart(state);
-        assertEquals(0, shipping.lag());
-        assertFalse(shipping.isShipped());
         write("k2");
+        shipping.restart(state);
         assertEquals(1, shipping.lag());
+        assertFalse(shipping.isShipped());
+        write("k3");
+        assertEquals(2, shipping.lag());
         follow(A, at(2), false);
+        assertEquals(1, shipping.lag());
+        follow(A, at(3), false);
         assertTrue(shipping.isShipped());
     }
 
