@@ -60,8 +60,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -176,8 +174,7 @@ final class Node {
                 grid(peers, hub),
                 clock,
                 registry);
-        InstantSource trusted = () -> Instant.ofEpochMilli(clock.nowMs()); // names are sorted by it
-        Backups backups = new Backups(settings.dataDir(), storeDir, store::copyTo, trusted, File::getUsableSpace);
+        Backups backups = new Backups(settings.dataDir(), storeDir, store::copyTo, clock, File::getUsableSpace);
         blocking().execute(backups::tidy);
         vitals.repeat(() -> troubles.look(peers, why -> sendAway(sync, why)), "watch", WATCH_EVERY, blocking());
         vitals.repeat(() -> tellNotices(settings.cluster().replicas()), "notices", WATCH_EVERY, blocking());

@@ -192,6 +192,18 @@ class BackupIT {
                 && !status.contains("271 live");
     }
 
+    /** As by a tunnel to a node that tells an address of loopback, at which the operator has one of their own. */
+    @Test
+    @Tag("slow")
+    void shouldNotTakeTheBackupOfAnotherNodeThatHasTheAddress() throws Exception {
+        try (NodeProcess other = NodeProcess.start(dir.resolve("other"), "");
+                NodeProcess meant =
+                        NodeProcess.start(dir.resolve("meant"), "topgun.http.public-url = \"" + url(other) + "\"")) {
+            assertTrue(backUp(1, "--all", "--url", url(meant)).contains("another node than was meant"));
+            assertTrue(MADE.matcher(backUp(0, "--all", "--url", url(other))).find());
+        }
+    }
+
     @Test
     void shouldMakeNoneForAPageOrAStranger() throws Exception {
         String token = "a-token-of-this-test";

@@ -1,5 +1,6 @@
 package io.topgun.node.backups;
 
+import io.topgun.node.clock.NodeClock;
 import io.topgun.node.files.WholeFile;
 import io.topgun.persistence.rocksdb.RocksStoreException;
 import java.io.File;
@@ -7,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
@@ -40,7 +41,7 @@ public final class Backups {
     private final Path dir;
     private final Path unfinished;
     private final Consumer<Path> copyStore;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final ToLongFunction<File> freeBytes;
     private final Semaphore turn = new Semaphore(1);
 
@@ -48,10 +49,11 @@ public final class Backups {
      * Those of one node.
      *
      * @param copyStore copies the store to a directory that it makes
+     * @param clock by which they are named, and so sorted
      * @param freeBytes of the disk that a directory is on: that of the backups may be one of their own
      */
     public Backups(
-            Path dataDir, Path store, Consumer<Path> copyStore, InstantSource clock, ToLongFunction<File> freeBytes) {
+            Path dataDir, Path store, Consumer<Path> copyStore, NodeClock clock, ToLongFunction<File> freeBytes) {
         this.store = store;
         this.dir = dataDir.toAbsolutePath().normalize().resolve("backups");
         this.unfinished = dir.resolve("unfinished");
@@ -124,7 +126,7 @@ public final class Backups {
         copyStore.accept(unfinished.resolve("store"));
         WholeFile.sync(unfinished.resolve("store"));
         WholeFile.sync(unfinished);
-        Path backup = Files.move(unfinished, dir.resolve(NAME.format(clock.instant())));
+        Path backup = Files.move(unfinished, dir.resolve(NAME.format(Instant.ofEpochMilli(clock.nowMs()))));
         WholeFile.sync(dir); // or it would be unfinished again behind a power failure, and removed
         return new Backup.Made(backup, bytes(backup.toFile()));
     }

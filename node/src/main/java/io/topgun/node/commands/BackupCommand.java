@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The command {@code backup}: has a node, or all of its cluster, back up its store; exit code 0, 1 if a node or a partition is missing, 2 if misused. */
 public final class BackupCommand {
@@ -34,7 +35,7 @@ public final class BackupCommand {
             }
         }
         try {
-            return isForAll ? backUpAll(url) : backUp(url);
+            return isForAll ? backUpAll(url) : backUp(url, "");
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("topgun backup: no answer from " + url + ": " + e);
         } catch (InterruptedException e) {
@@ -63,9 +64,12 @@ public final class BackupCommand {
             nodes.add(told);
         }
         int exitCode = 0;
-        for (String node : nodes) {
-            exitCode |= backUp(node);
+        for (JsonNode node : cluster.path("nodes")) {
+            exitCode |= backUp(
+                    node.path("url").asText(), "?store=" + node.path("storeId").asText());
         }
+        doubt(cluster)
+                .ifPresent(why -> System.err.println("topgun backup: " + why + ": make another once all is well"));
         if (cluster.path("lackingNodes").asInt() > 0) {
             // It may be that small, or have gone on without the others: it cannot tell.
             System.err.println("topgun backup: " + url + " knows of fewer nodes than there are to be replicas, "
@@ -82,6 +86,19 @@ public final class BackupCommand {
             return 1;
         }
         return exitCode;
+    }
+
+    /** Why the copies of a cluster with this status may be worth less than usual, though they have all together. */
+    static Optional<String> doubt(JsonNode cluster) {
+        for (JsonNode node : cluster.path("nodes")) {
+            if (Stream.of("new", "returning", "stored")
+                    .anyMatch(state -> node.path(state).asInt() > 0)) {
+                return Optional.of(
+                        node.path("url").asText() + " has not caught up, and a restore may read its copy first");
+            }
+        }
+        int few = cluster.path("underReplicated").size();
+        return few > 0 ? Optional.of(few + " partitions are in fewer of the copies than they shall") : Optional.empty();
     }
 
     /** Why a node is not asked at the address that it tells; empty if it is. */
@@ -101,9 +118,10 @@ public final class BackupCommand {
         return url.toLowerCase(Locale.ROOT).startsWith("https:");
     }
 
-    private static int backUp(String node) throws InterruptedException {
+    private static int backUp(String node, String query) throws InterruptedException {
         try {
-            HttpResponse<String> answer = new NodeRequest("POST", NodeRequest.route(node, "/backup"), PATIENCE).send();
+            HttpResponse<String> answer =
+                    new NodeRequest("POST", NodeRequest.route(node, "/backup" + query), PATIENCE).send();
             (NodeRequest.isGiven(answer) ? System.out : System.err).print(node + ": ");
             return NodeRequest.print(answer);
         } catch (IOException | IllegalArgumentException e) {

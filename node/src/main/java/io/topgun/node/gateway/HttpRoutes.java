@@ -90,10 +90,7 @@ public final class HttpRoutes {
                         "metrics",
                         () -> get(() -> guarded(() -> text(ports.registry().scrape())))),
                 path("status", () -> get(() -> guarded(this::status))),
-                path(
-                        "backup",
-                        () -> post(() -> guarded(
-                                () -> notForPages(() -> onSuccess(ports.backup().get(), HttpRoutes::answer))))),
+                path("backup", () -> post(() -> guarded(() -> notForPages(this::backup)))),
                 path("entry", () -> post(() -> authorized(() -> notForPages(this::entry)))),
                 pathPrefix("locks", () -> concat(put(this::locks), delete(this::locks))));
         return pageDir.map(dir -> concat(fixed, new Page(dir).route())).orElse(fixed);
@@ -159,6 +156,16 @@ public final class HttpRoutes {
                                         .orElseGet(() -> complete(
                                                 StatusCodes.SERVICE_UNAVAILABLE,
                                                 "Ask again: too few replicas of the entry have answered.\n")))));
+    }
+
+    /** The address that a node tells may lead to another one from where it is asked, as by a tunnel or a balancer. */
+    private Route backup() {
+        return parameterOptional("store", meant -> {
+            String own = Long.toHexString(ports.status().get().view().own().storeId());
+            return meant.orElse(own).equals(own)
+                    ? onSuccess(ports.backup().get(), HttpRoutes::answer)
+                    : answer(new Backup.Refused("this address leads to another node than was meant"));
+        });
     }
 
     private static Route answer(Backup backup) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.topgun.node.clock.ClockSettings;
+import io.topgun.node.clock.NodeClock;
 import io.topgun.node.settings.NodeSettings;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import java.io.File;
@@ -13,7 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,9 @@ class BackupsTest {
     private Backups backups;
     private long freeBytes = 1L << 40;
 
+    private long steadyMs;
+    private long stepMs;
+
     @BeforeEach
     void open() {
         NodeSettings settings = NodeSettings.load(Optional.empty(), Map.of("topgun.data-dir", dir.toString()));
@@ -46,7 +51,9 @@ class BackupsTest {
     }
 
     private Backups backups(Consumer<Path> copyStore) {
-        return new Backups(dir, dir.resolve("store"), copyStore, Clock.systemUTC(), this::freeAt);
+        ClockSettings bounds = new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(30));
+        NodeClock clock = new NodeClock(bounds, () -> 1_700_000_000_000L + steadyMs + stepMs, () -> steadyMs);
+        return new Backups(dir, dir.resolve("store"), copyStore, clock, this::freeAt);
     }
 
     @AfterEach
@@ -60,7 +67,15 @@ class BackupsTest {
     }
 
     private Path make() {
+        steadyMs += 1_000;
         return assertInstanceOf(Backup.Made.class, backups.make()).dir();
+    }
+
+    @Test
+    void shouldNameThemInTheirOrderThoughTheClockStepsBack() {
+        assertEquals("2023-11-14T22-13-21.000Z", make().getFileName().toString());
+        stepMs = -Duration.ofDays(1).toMillis();
+        assertEquals("2023-11-14T22-13-22.000Z", make().getFileName().toString());
     }
 
     @Test
