@@ -45,7 +45,7 @@ describe('a server of a later version', () => {
 
   it('may send messages of types that are not known here', () => {
     const [unknown, ping] = decodeFrame(unhex(`821863${EXTRA.slice(0, 12)}820607`));
-    expect(unknown).toEqual({ type: 'UNKNOWN', typeId: 99 });
+    expect(unknown).toEqual({ type: 'UNKNOWN' });
     expect(ping).toEqual({ type: 'PING', id: 7 });
   });
 

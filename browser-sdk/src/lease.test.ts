@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { HeartbeatLeases } from './lease.ts';
+import { takeByHeartbeats } from './lease.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -23,25 +23,20 @@ function sharedStorage(): Storage {
 describe('a lease by heartbeats', () => {
   it('is not free for another tab as long as its holder lives', async () => {
     const storage = sharedStorage();
-    const [one, two] = [tab(storage), tab(storage)];
-    const release = await one.take('w');
+    const release = takeByHeartbeats(storage, 'w');
     await vi.advanceTimersByTimeAsync(3_600_000);
-    expect(await two.take('w')).toBeUndefined();
+    expect(takeByHeartbeats(storage, 'w')).toBeUndefined();
     release?.();
-    expect(await two.take('w')).toBeDefined();
+    expect(takeByHeartbeats(storage, 'w')).toBeDefined();
   });
 
   it('is free some minutes after its holder died', async () => {
     const storage = sharedStorage();
-    await tab(storage).take('w');
+    takeByHeartbeats(storage, 'w');
     vi.clearAllTimers();
     await vi.advanceTimersByTimeAsync(60_000);
-    expect(await tab(storage).take('w')).toBeUndefined();
+    expect(takeByHeartbeats(storage, 'w')).toBeUndefined();
     await vi.advanceTimersByTimeAsync(300_000);
-    expect(await tab(storage).take('w')).toBeDefined();
+    expect(takeByHeartbeats(storage, 'w')).toBeDefined();
   });
 });
-
-function tab(storage: Storage): HeartbeatLeases {
-  return new HeartbeatLeases(storage, Date.now);
-}

@@ -181,11 +181,9 @@ export function decodeFrame(
 
 function decodeMessage(reader: CborReader): Message | Unknown {
   const length = reader.array();
-  const typeId = reader.integer();
-  const schema = BY_ID.get(typeId);
+  const schema = BY_ID.get(reader.integer());
   if (length < 1 + (schema?.required ?? 0)) throw malformed('a wrong length');
   const message: { [name: string]: unknown } = { type: schema?.type ?? 'UNKNOWN' };
-  if (schema === undefined) message.typeId = typeId;
   const elements = schema?.elements.slice(0, length - 1) ?? [];
   for (const [name, element] of elements) message[name] = element.read(reader);
   checkBuckets(message as unknown as WithBuckets);

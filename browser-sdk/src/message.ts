@@ -240,7 +240,6 @@ export type Message = ClientMessage | ServerMessage;
 /** A message of a type that this version does not know. */
 export interface Unknown {
   readonly type: 'UNKNOWN';
-  readonly typeId: number;
 }
 
 /** Ids as `runs`. */

@@ -15,17 +15,10 @@ export class PartitionSet {
     this.size++;
   }
 
-  /** Whether it was among them. */
-  delete(partition: number): boolean {
-    if (this.#has[partition] !== 1) return false;
+  delete(partition: number): void {
+    if (this.#has[partition] !== 1) return;
     this.#has[partition] = 0;
     this.size--;
-    return true;
-  }
-
-  clear(): void {
-    this.#has.fill(0);
-    this.size = 0;
   }
 
   *[Symbol.iterator](): IterableIterator<number> {

@@ -173,7 +173,8 @@ class World {
 
   /** As a checkpoint does: cells and position in one record, and nothing if no cell was changed. */
   #keep(): void {
-    if (!this.#client.dirty.delete(PARTITION)) return;
+    if (!this.#client.dirty.has(PARTITION)) return;
+    this.#client.dirty.delete(PARTITION);
     this.#kept = { cells: [...this.#slice.cells], position: this.#slice.position };
   }
 
@@ -194,7 +195,7 @@ class World {
     const slice = client.slices[PARTITION] as Slice;
     for (const [key, cell] of this.#kept.cells) client.confirm(PARTITION, key, cell);
     slice.position = this.#kept.position;
-    client.dirty.clear();
+    client.dirty.delete(PARTITION);
     client.setStatus('local');
     const subscriptions = new Subscriptions(
       new HybridClock(() => 0, 'me'),

@@ -1,7 +1,7 @@
 import type { Client, ClientOptions } from './api.ts';
 import { storageFailed, type TopGunError } from './error.ts';
 import { IndexedDbStore } from './indexeddb-store.ts';
-import { leases } from './lease.ts';
+import { takeLease } from './lease.ts';
 import { MemoryStore } from './memory-store.ts';
 import type { Store } from './store.ts';
 
@@ -71,7 +71,7 @@ export class Storage {
         if (writer === this.#writer || this.#isClosed) continue;
         const held = this.#releases.get(writer);
         if (held !== undefined && !isAgain) continue;
-        const release = held ?? (await leases().take(this.#leaseName(writer)));
+        const release = held ?? (await takeLease(this.#leaseName(writer)));
         // Closed while it asked: the next client is to find them.
         if (this.#isClosed) return release?.();
         if (release === undefined) {
@@ -117,7 +117,7 @@ export class Storage {
       await undefined;
       if (!isCustom && globalThis.indexedDB === undefined) return await this.#open('memory');
       // Held before anything is stored, or another tab would take it for left behind.
-      const release = await leases().take(this.#leaseName(this.#writer));
+      const release = await takeLease(this.#leaseName(this.#writer));
       if (release !== undefined) this.#releases.set(this.#writer, release);
       return await this.#openAs(isCustom ? 'custom' : 'indexeddb', store);
     } catch (error) {
