@@ -35,7 +35,7 @@ export class Repair {
   readonly #since: Map<string, Cell> = new Map();
   /** Something changed at the server since its first digest. */
   #isOvertaken = false;
-  /** It let changes go since its last digest of the whole, so answers may be from before them. */
+  /** It let changes go, or forgot some, since its last digest of the whole: answers and what came live may lack them. */
   #hasMissed = false;
   /** The second time, by whole digests and buckets. */
   #isThorough = false;
@@ -84,8 +84,9 @@ export class Repair {
   }
 
   /** The server has pruned meanwhile. */
-  overtake(): void {
+  overtake(frontierMs: number): void {
     this.#isOvertaken = true;
+    this.#hasMissed ||= frontierMs > this.frontierMs && this.hasLive();
   }
 
   /** `repairs` is how many of the map are under way, with this one. */
@@ -98,8 +99,10 @@ export class Repair {
       this.#slice.position = null;
       this.#isMoving = true;
     }
-    this.frontierMs = digest.frontierMs ?? this.frontierMs;
-    this.#replica.prune(this.#partition, this.frontierMs);
+    const { frontierMs = this.frontierMs } = digest;
+    if (this.#phase !== 'root' && frontierMs > this.frontierMs) this.overtake(frontierMs);
+    this.frontierMs = frontierMs;
+    this.#replica.prune(this.#partition, frontierMs);
     if (this.#position !== null && this.#position.storeId !== position.storeId) this.#restart();
     // What came live behind the first digest may be missing before a later one: that position is not reached.
     this.#position ??= position;
@@ -111,12 +114,12 @@ export class Repair {
       this.#hasMissed = true;
       return null;
     }
-    this.#hasMissed = false;
     this.#root = digest.digests;
     if (this.#isRepaired()) return this.#finish();
     this.#isThorough = this.#phase === 'check';
-    // What is asked now has what came live, if it is still selected: that it left may have been lost.
-    if (this.#isThorough && this.#replica.part) this.#since.clear();
+    // What is asked now has what came live, if it still holds: that it was removed, or left a selection, may have been lost.
+    if (this.#isThorough && (this.#hasMissed || this.#replica.part)) this.#since.clear();
+    this.#hasMissed = false;
     return this.#askDigests();
   }
 

@@ -249,5 +249,7 @@ describe('a client of several stores', () => {
   );
   it('does so if it is told late of what was forgotten by then, and the connection breaks behind that', () =>
     new World({ replicas: 3, keys: 7, events: 26, seed: 1_309_495_431 }, SMALL).run(26));
+  it('does so if what has overruled a live change is forgotten during a repair', () =>
+    new World({ replicas: 2, keys: 7, events: 36, seed: -643_247_683 }, SMALL).run(36));
   it('does so even if cut digests collide', () => endsAsItsSource(NARROW, 500), 120_000);
 });

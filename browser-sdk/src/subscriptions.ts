@@ -213,7 +213,7 @@ export class Subscriptions {
     const position = this.#position(ref, seq);
     this.#frontiers.set(`${position.storeId} ${partition}`, frontierMs);
     for (const { replica, repairs } of this.#subscriptions.values()) {
-      repairs.get(partition)?.overtake();
+      repairs.get(partition)?.overtake(frontierMs);
       if (replica.slices[partition]?.isCaughtUp) this.#prune(replica, partition, position);
     }
     this.#moveTo(partition, position);

@@ -229,7 +229,7 @@ final class Subscriptions {
         for (Subscription subscription : subscriptions.values()) {
             Repair repair = subscription.repairs.get(frontier.partition());
             if (repair != null) {
-                repair.overtake();
+                repair.overtake(frontier.frontierMs());
             }
             Slice slice = subscription.replica.slice(frontier.partition());
             if (slice.isCaughtUp()) {

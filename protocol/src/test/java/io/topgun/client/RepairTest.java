@@ -83,6 +83,32 @@ class RepairTest {
                         .toList());
     }
 
+    /** The client never learns of the removal, as the node has forgotten it when it answers. */
+    @Test
+    void shouldNotKeepALiveChangeThatAForgottenRemovalHasOverruled() {
+        Replica replica = TestReplicas.create(
+                MAP, MapKind.VALUES, new ClientClock(() -> 1_000, () -> 0, "me"), TestTurns.create());
+        Subscriptions subscriptions = new Subscriptions(new Receding(() -> 0));
+        subscriptions.add(replica);
+        subscriptions.goLive();
+        subscriptions.on(new Message.Store(0, 100, 1));
+        NodeSlice node = new NodeSlice(MAP, PARTITION);
+        node.write("k0", FieldsCell.delete(Stamp.of(12, 0, "w")));
+        subscriptions.on(node.digest(0, Prefixes.WIDTH_MAX));
+        String[] names = {"f"};
+        Cell ofASibling = FieldsCell.set(Stamp.of(4, 0, "w"), Life.FOREVER, names, new byte[] {1})
+                .merge(FieldsCell.update(Stamp.of(13, 0, "w"), names, new byte[] {2}));
+        subscriptions.on(node.write("k0", ofASibling));
+        subscriptions.on(node.advanceFrontier(14));
+        Deque<Message> questions = new ArrayDeque<>(subscriptions.takeQuestions());
+        while (!questions.isEmpty()) {
+            subscriptions.on(node.answer(questions.remove(), 1_000));
+            questions.addAll(subscriptions.takeQuestions());
+        }
+        assertEquals(Optional.empty(), replica.slice(PARTITION).get("k0"));
+        assertTrue(replica.slice(PARTITION).isCaughtUp());
+    }
+
     /** What came from a node, and to which question it is the answer. */
     private record Answer(Optional<Message> question, Message message) {}
 

@@ -73,7 +73,7 @@ public final class Repair {
     private boolean overtaken;
 
     private boolean hadLive;
-    /** The server let changes go since its last digest of the whole, so answers may be from before them. */
+    /** The server let changes go, or forgot some, since its last digest of the whole: answers and what came live may lack them. */
     private boolean missed;
     /** The second time, by whole digests and buckets. */
     private boolean thorough;
@@ -103,8 +103,9 @@ public final class Repair {
     }
 
     /** The server has pruned meanwhile. */
-    public void overtake() {
+    public void overtake(long laterFrontierMs) {
         overtaken = true;
+        missed |= laterFrontierMs > frontierMs && slice.hasLive();
     }
 
     /**
@@ -118,7 +119,11 @@ public final class Repair {
             slice.forgetPosition(); // it may lack from now on what it had of that store
             moving = true;
         }
-        frontierMs = digest.frontierMs().orElse(frontierMs);
+        long toldMs = digest.frontierMs().orElse(frontierMs);
+        if (phase != Phase.ROOT && toldMs > frontierMs) {
+            overtake(toldMs);
+        }
+        frontierMs = toldMs;
         slice.prune(frontierMs);
         if (position.isPresent() && position.get().storeId() != at.storeId()) {
             restart();
@@ -138,15 +143,17 @@ public final class Repair {
             missed = true;
             return Optional.empty();
         }
-        missed = false;
         root = digest.digests().getFirst();
         if (slice.root() == root) {
             return finish();
         }
         thorough = phase == Phase.CHECK;
-        if (thorough) {
-            slice.forgetLiveOfSelection();
+        if (thorough && (missed || slice.isOfSelection())) {
+            // What is asked now has what came live, if it still holds: that it was removed, or left, may have been
+            // lost.
+            slice.leaveLiveToAnswers();
         }
+        missed = false;
         return askDigests();
     }
 

@@ -246,9 +246,13 @@ public final class Slice {
         departed.ifPresent(Departed::clear);
     }
 
-    /** Answers to what is asked from now on have what came live until now, if it is still selected: that it left may have been lost. */
-    void forgetLiveOfSelection() {
-        departed.ifPresent(unused -> since.clear());
+    /** What came live until now is no longer merged into answers. */
+    void leaveLiveToAnswers() {
+        since.clear();
+    }
+
+    boolean isOfSelection() {
+        return departed.isPresent();
     }
 
     boolean hasLive() {
