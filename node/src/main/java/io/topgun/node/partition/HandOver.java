@@ -58,10 +58,11 @@ final class HandOver {
         return true;
     }
 
-    /** Tells a sibling that hands over that all is here that it had behind a change. */
+    /** Tells a sibling that hands over that all is here that it had behind a change; not while this does, too, or each might go for the other. */
     void inherited(NodeId from, long seq, PartitionState state) {
-        owedSeq = state.seenSeq();
-        ports.peers().tell(from, partition, new Replication.Compared(self(), seq));
+        if (acknowledge(state)) {
+            ports.peers().tell(from, partition, new Replication.Compared(self(), seq));
+        }
     }
 
     /** Asks the heirs that may lack something; again, as a question or its answer may be lost. */

@@ -6,6 +6,7 @@ import static io.topgun.node.partition.ReplicationTest.cluster;
 import static io.topgun.node.partition.ReplicationTest.fill;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.NodeId;
@@ -71,6 +72,18 @@ class HandOverTest {
             await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
             assertEquals(1, cluster.machines.get(2).content().size());
         }
+    }
+
+    /** As where a new coordinator does not know of the first one's move. Each copy would be deleted for the other's sake. */
+    @Test
+    void shouldNotHaveHandedOverToOneThatHandsOverItself() {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        replicas.machines.forEach(SimulatedReplicas.Machine::start);
+        replicas.machines.getFirst().write("k", value(30, 1));
+        replicas.settle();
+        replicas.machines.forEach(SimulatedReplicas.Machine::handOver);
+        replicas.settle();
+        assertFalse(replicas.machines.stream().allMatch(SimulatedReplicas.Machine::isHandedOver));
     }
 
     /** The third may hang: with the disk of who leaves, what two had would be on one. */

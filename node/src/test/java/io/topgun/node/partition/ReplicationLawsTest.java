@@ -116,6 +116,18 @@ class ReplicationLawsTest {
             stopWhoHasHandedOver();
         }
 
+        /** As when their time is over, one by one: none that hands over vouches for another. */
+        void stopWhoWaitForEachOther() {
+            for (SimulatedReplicas.Machine machine : replicas.machines) {
+                if (machine.isUp()
+                        && !machine.takesWrites()
+                        && machine.heirs().stream().anyMatch(heir -> !heir.takesWrites())) {
+                    machine.stop();
+                    replicas.settle();
+                }
+            }
+        }
+
         void stopWhoHasHandedOver() {
             for (SimulatedReplicas.Machine machine : replicas.machines) {
                 if (machine.isHandedOver()) {
@@ -220,6 +232,7 @@ class ReplicationLawsTest {
         run.replicas.heal();
         run.replicas.machines.forEach(Run::start);
         run.replicas.settle();
+        run.stopWhoWaitForEachOther();
         run.stopWhoHasHandedOver();
         run.replicas.machines.forEach(Run::start);
         List<SimulatedReplicas.Written> written = new ArrayList<>();
