@@ -5,6 +5,7 @@ import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A comparison of digests with a sibling that is under way. */
 final class Comparison {
@@ -87,6 +88,13 @@ final class Comparison {
     /** Whether nothing was refused for its age. The sibling may have become live since this began, and is believed next time. */
     boolean hasTakenAll() {
         return hasTakenAll;
+    }
+
+    /** The sibling, if it has become live and was refused something: to go on would fetch all that is old in vain. */
+    Optional<Sibling> believedByNow(List<Sibling> siblings) {
+        return siblings.stream()
+                .filter(it -> !hasTakenAll && it.isLive() && it.id().equals(with.id()))
+                .findAny();
     }
 
     /** All that the sibling has is here; where that is the partition, so is all of its origin. */

@@ -283,9 +283,10 @@ final class Replicator {
         } else if (notes.isForgotten(changes.frontierMs(), state)) {
             following.mustCompareBehindFrontier(one.with().id());
         }
-        if (one.keep() != following.keep()) {
+        Optional<Sibling> believed = one.believedByNow(siblings);
+        if (one.keep() != following.keep() || believed.isPresent()) {
             // The frontier is not advanced before that is done: a restart would not know any more that it is to be.
-            return new Outcome(List.of(), now -> begin(one.with(), now));
+            return new Outcome(List.of(), now -> begin(believed.orElse(one.with()), now));
         }
         return new Outcome(noted(one.events(changes, state, ports.replicas().metrics()), state), now -> goOn(one, now));
     }

@@ -21,6 +21,10 @@ class LongCutTest {
     private final SimulatedReplicas.Machine there = replicas.machines.getLast();
 
     private void cutAndHeal(boolean isRestartedMeanwhile) {
+        cutAndHeal(isRestartedMeanwhile, 0);
+    }
+
+    private void cutAndHeal(boolean isRestartedMeanwhile, int moreBeyond) {
         replicas.machines.forEach(SimulatedReplicas.Machine::start);
         there.write("before", value(30, 1));
         there.write("old", value(30, 1));
@@ -28,6 +32,7 @@ class LongCutTest {
         replicas.cut(0, 1);
         replicas.deliverAll();
         yielding.write("beyond", value(40, 1));
+        IntStream.range(0, moreBeyond).forEach(i -> yielding.write("many" + i, value(40, 1)));
         there.write("before", removed(40));
         for (int ms = 40; ms <= 400; ms += 10) {
             yielding.write("k", value(ms, 1));
@@ -94,6 +99,24 @@ class LongCutTest {
         }
         assertTrue(yielding.isHandedOver());
         assertIsKept();
+    }
+
+    /** Its slot may be taken from it before a long comparison ends, and each would begin as that one did. */
+    @Test
+    void shouldBeBelievedAsSoonAsItIsLive() {
+        cutAndHeal(false, 1_000);
+        List<Message> messages = replicas.network.messages;
+        for (int i = 0; i < 100_000 && yielding.own() != ReplicaState.LIVE; i++) {
+            replicas.deliver(messages.stream()
+                    .takeWhile(this::isFirstQuestionOfHeir)
+                    .toList()
+                    .size());
+        }
+        assertEquals(1, messages.stream().filter(this::isFirstQuestionOfHeir).count());
+        for (int i = 0; i < 40 && !replicas.network.isQuiet(); i++) {
+            replicas.deliver(0);
+        }
+        assertTrue(Histories.content(there.state).keySet().stream().anyMatch(key -> key.startsWith("m/many")));
     }
 
     private boolean isFirstQuestionOfHeir(Message message) {
