@@ -240,21 +240,29 @@ public final class Readiness {
 
     /** The partitions here that are live on too few of the nodes that stay. A silence may pass, and does not make fewer enough. */
     private List<Integer> neededFor(ClusterView view) {
-        long staying = notLeaving(view).count();
-        long sound = notLeaving(view).filter(node -> !node.lags()).count();
+        Room room = Room.of(view);
         Replicas own = view.own().replicas();
         return IntStream.range(0, Partitions.COUNT)
-                .filter(partition -> own.of(partition).isRunning() && isNeeded(partition, view, staying, sound))
+                .filter(partition -> own.of(partition).isRunning() && isNeeded(partition, view, room))
                 .boxed()
                 .toList();
     }
 
-    /** One that lags counts only where no other could be made beside it, on one of so many sound nodes. */
-    private boolean isNeeded(int partition, ClusterView view, long staying, long sound) {
+    /** An heir that lags counts only where there is neither a slot nor a node for one more that keeps up. */
+    private boolean isNeeded(int partition, ClusterView view, Room room) {
         List<NodeInfo> heirs = view.heirs(partition);
         int lasting = Math.max(0, heirs.size() - (view.moving().contains(partition) ? 1 : 0));
-        long behind = heirs.stream().filter(NodeInfo::lags).count();
-        return lasting < Math.min(Math.min(REMAINING, replicas), staying)
-                || Math.max(0, lasting - behind) < Math.min(Math.min(REMAINING, replicas - behind), sound);
+        if (lasting < Math.min(Math.min(REMAINING, replicas), notLeaving(view).count())) {
+            return true;
+        }
+        Predicate<NodeInfo> runs = node -> node.replicas().of(partition).isRunning();
+        long slots =
+                replicas - notLeaving(view).filter(NodeInfo::lags).filter(runs).count();
+        long nodes = notLeaving(view)
+                .filter(node -> !node.lags() && (runs.test(node) || room.isFor(node, partition)))
+                .count();
+        long keepingUp =
+                Math.max(0, lasting - heirs.stream().filter(NodeInfo::lags).count());
+        return keepingUp < Math.min(REMAINING, Math.min(slots, nodes));
     }
 }

@@ -21,7 +21,7 @@ final class Precedence {
     private boolean doGoOn;
     /** When they did last. */
     private long goneOnMs = NEVER;
-    /** Whether they are all back without what they had, or one with the same store, which had nothing: then they wait for this one. */
+    /** Whether they are all back without what they had, or one with the same store, which as a rule had nothing: then they wait for this one. */
     private boolean bringNothing;
     /** Who has not told yet what it has may be the one to read from. */
     private boolean areAllKnown;

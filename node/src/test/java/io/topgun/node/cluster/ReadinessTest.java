@@ -220,21 +220,31 @@ class ReadinessTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Who else is there: live, or with nothing; with a ! where it lags.
+        // Who else is there: live, new, with nothing, or without memory; with a ! where it lags.
         "L L! -, true",
         "L! L! -, true",
         "L L! L, false",
         "L! L! L -, false", // it has all its replicas
+        "L L! N! -, false", // and so with one that copies
+        "L L! 0, false",
         "L!, false",
         "L L!, false",
         "L L! -!, false",
         "L! L! -!, false",
     })
     void shouldStayForAReplicaThatKeepsUpWhereThereCanBeOneMore(String others, boolean isNeeded) {
-        List<NodeInfo> all = new ArrayList<>(List.of(node(1, true, all(ReplicaState.LIVE))));
+        Memory ample = new Memory(1L << 40, 1L << 20, 0);
+        List<NodeInfo> all =
+                new ArrayList<>(List.of(node(1, true, all(ReplicaState.LIVE)).with(ample)));
         for (String other : others.split(" ", -1)) {
-            Replicas replicas = other.startsWith("L") ? all(ReplicaState.LIVE) : Replicas.NONE;
-            all.add(node(all.size() + 1, false, replicas).fault(other.endsWith("!") ? NodeInfo.HANGS : ""));
+            Replicas replicas = switch (other.charAt(0)) {
+                case 'L' -> all(ReplicaState.LIVE);
+                case 'N' -> all(ReplicaState.NEW);
+                default -> Replicas.NONE;
+            };
+            all.add(node(all.size() + 1, false, replicas)
+                    .with(other.equals("0") ? new Memory(1, 0, 0) : ample)
+                    .fault(other.endsWith("!") ? NodeInfo.HANGS : ""));
         }
         assertEquals(
                 isNeeded, !new Readiness(nodes, 3, () -> Awaited.NOBODY).isDispensable(new ClusterView(id(1), all)));
