@@ -203,7 +203,7 @@ public final class FencedLock {
 
         /** Closed by the client. */
         void revoke() {
-            if (isHeld()) {
+            if (!closed) {
                 lose();
             }
             stop();

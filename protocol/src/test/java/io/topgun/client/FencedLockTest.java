@@ -336,6 +336,19 @@ class FencedLockTest {
         awaitLoss(hold);
     }
 
+    /** Its keeper may not have noticed by then. */
+    @Test
+    void shouldBeLostWhenItsClientIsClosedJustBehindTheLease() throws Exception {
+        Hold hold = acquire(lock);
+        first.refuse(503);
+        second.refuse(503);
+        while (hold.isHeld()) {
+            Thread.onSpinWait();
+        }
+        locks.close();
+        awaitLoss(hold);
+    }
+
     @Test
     void shouldBeClosedThoughNoNodeAnswersAndReleasedOnceOneDoes() throws Exception {
         FencedLock leased = locks(LockNodes.TOKEN, 60_000).get(NAME);
