@@ -23,6 +23,7 @@ import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Selection;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,6 +39,8 @@ final class EntryCodec<T> {
     private final ObjectMapper mapper;
     private final JavaType type;
     private final FieldWriters fieldWriters;
+    /** Looked up at the first read. */
+    private volatile @Nullable Map<String, String> namesByAlias;
 
     EntryCodec(ObjectMapper mapper, Type type) {
         this.mapper = mapper;
@@ -53,10 +56,27 @@ final class EntryCodec<T> {
     /** The same of a value in canonical form. */
     Optional<T> read(byte[] value) {
         try (TokenBuffer json = jsonOf(value)) {
-            return Optional.ofNullable(mapper.readValue(json.asParser(), type));
+            return Optional.ofNullable(mapper.readValue(withoutOutdated(json), type));
         } catch (IOException | RuntimeException e) { // what the type's own deserializer throws
             throw invalid(e);
         }
+    }
+
+    /** An update of a field that was renamed leaves its old name in the entry, and Jackson would take whichever comes last. */
+    private JsonParser withoutOutdated(TokenBuffer json) throws IOException {
+        Map<String, String> names = namesByAlias;
+        if (names == null) {
+            names = fieldWriters.namesByAlias();
+            namesByAlias = names;
+        }
+        if (names.isEmpty() || !(mapper.readTree(json.asParser()) instanceof ObjectNode object)) {
+            return json.asParser();
+        }
+        List<String> outdated = names.entrySet().stream()
+                .filter(alias -> object.has(alias.getKey()) && object.has(alias.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        return outdated.isEmpty() ? json.asParser() : mapper.treeAsTokens(object.remove(outdated));
     }
 
     /**

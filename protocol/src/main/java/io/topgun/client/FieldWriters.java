@@ -1,6 +1,12 @@
 package io.topgun.client;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFilter;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIdentityReference;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
@@ -24,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,29 +37,51 @@ import org.jspecify.annotations.Nullable;
  * value, depend on how the field is declared, which the value does not tell.
  */
 final class FieldWriters {
+    private static final List<Class<? extends Annotation>> FORMATS = List.of(
+            JsonFormat.class,
+            JsonSerialize.class,
+            JsonTypeInfo.class,
+            JsonIgnoreProperties.class,
+            JsonIncludeProperties.class,
+            JsonFilter.class,
+            JsonIdentityInfo.class,
+            JsonIdentityReference.class);
+
     private final ObjectMapper mapper;
     private final JavaType type;
-    /** Looked up when first needed, as most maps are never updated. */
+    /** Looked up when first needed. */
     private volatile @Nullable Map<String, Field> declared;
 
     /** @param format the annotations that say how it is written */
-    private record Field(JavaType owner, JavaType type, List<Annotation> format) {
+    private record Field(JavaType owner, JavaType type, List<Annotation> format, List<String> aliases) {
         Field(JavaType owner, BeanPropertyDefinition property) {
-            this(owner, property.getPrimaryType(), formatOf(property.getAccessor()));
+            this(
+                    owner,
+                    property.getPrimaryType(),
+                    formatOf(property.getAccessor()),
+                    aliasesOf(property.getPrimaryMember()));
         }
 
         private static List<Annotation> formatOf(@Nullable AnnotatedMember getter) {
             return getter == null
                     ? List.of()
-                    : Stream.of(JsonFormat.class, JsonSerialize.class, JsonTypeInfo.class)
+                    : FORMATS.stream()
                             .<Annotation>map(getter::getAnnotation)
                             .filter(Objects::nonNull)
+                            // That id is a field of its own, for who updates to name.
+                            .filter(it -> !(it instanceof JsonTypeInfo id
+                                    && id.include() == JsonTypeInfo.As.EXTERNAL_PROPERTY))
                             .toList();
+        }
+
+        private static List<String> aliasesOf(@Nullable AnnotatedMember member) {
+            JsonAlias aliases = member == null ? null : member.getAnnotation(JsonAlias.class);
+            return aliases == null ? List.of() : List.of(aliases.value());
         }
 
         /** Of which subtype an entry is nobody knows here. */
         Field beside(Field other) {
-            return format.equals(other.format) ? this : new Field(owner, type, List.of());
+            return format.equals(other.format) ? this : new Field(owner, type, List.of(), aliases);
         }
     }
 
@@ -104,6 +131,14 @@ final class FieldWriters {
                         .with(SerializationFeature.EAGER_SERIALIZER_FETCH)
                         .forType(field)
                 : byValue(hasId(field));
+    }
+
+    /** The names of fields by their aliases, but for those that are names themselves. */
+    Map<String, String> namesByAlias() {
+        Map<String, String> names = new HashMap<>();
+        declared().forEach((name, field) -> field.aliases().forEach(alias -> names.put(alias, name)));
+        names.keySet().removeAll(declared().keySet());
+        return names;
     }
 
     private ObjectWriter byValue(boolean withId) {

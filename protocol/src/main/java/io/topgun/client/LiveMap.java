@@ -113,8 +113,8 @@ public final class LiveMap<T> extends Live<T> {
      * Changes some fields of an object, and leaves the others to whoever writes them. What a field holds is replaced as a whole. Shows
      * nothing until there is an object. Fails with {@code INVALID_VALUE} if the entry is here, and would be of this map's type no more.
      *
-     * <p>Here and in a selection a field goes by its name in JSON, as by its {@code @JsonProperty}. A value of the field's type is written by
-     * its {@code @JsonFormat} or {@code @JsonSerialize}, unless it is of an unwrapped object, or the type and its subtypes differ in these.
+     * <p>Here and in a selection a field goes by its name in JSON, as by its {@code @JsonProperty}. A value of the field's type is written as
+     * its annotations say, {@code @JsonFormat} or {@code @JsonIgnoreProperties} among them, unless it is of an unwrapped object, or the type and its subtypes differ in these.
      */
     public CompletableFuture<Level> update(String key, Map<String, ?> fields) {
         return attempt(

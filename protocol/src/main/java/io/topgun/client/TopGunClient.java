@@ -76,7 +76,7 @@ public final class TopGunClient implements AutoCloseable {
      * Those entries of a map that are objects with certain values in some fields, as {@code getMap("todos", Todo.class, Map.of("list",
      * "home", "done", false))}: the server sends only them, and this client keeps only them. An entry comes and goes with what anybody
      * writes to it; what is written here is written to the map, whether it is selected or not. A client has 100 of them at most: who needs
-     * those of many people has the map.
+     * those of many people has the map. A field that {@code @JsonInclude} has left out, as {@code false} by {@code NON_DEFAULT}, holds no value.
      *
      * @param fields 1 to 8 names of fields with texts, booleans or whole numbers
      * @throws ProtocolException {@code INVALID_VALUE} if they are something else, or longer than a key may be; else as {@link #getMap}

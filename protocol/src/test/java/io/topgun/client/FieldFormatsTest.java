@@ -3,10 +3,16 @@ package io.topgun.client;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIdentityReference;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.jsontype.impl.LaissezFaireSubTypeValidator;
@@ -82,6 +88,56 @@ class FieldFormatsTest {
                 orders.select("m", Map.of("paid", DAY), LIMITS).name());
     }
 
+    record User(String name, String passwordHash) {}
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+    record Team(int id, String name) {}
+
+    record Doc(
+            @JsonIgnoreProperties("passwordHash") User owner,
+            @JsonIncludeProperties("name") List<User> readers,
+            @JsonIdentityReference(alwaysAsId = true) Team team) {}
+
+    @Test
+    void shouldLeaveOutOfAnUpdateWhatAFieldLeavesOut() {
+        User user = new User("a", "secret");
+        Doc doc = new Doc(user, List.of(user), new Team(1, "t"));
+        assertSameAsSet(doc, Map.of("owner", user, "readers", doc.readers(), "team", doc.team()));
+    }
+
+    private void assertSameAsSet(Object whole, Map<String, ?> fields) {
+        EntryCodec<?> codec = new EntryCodec<>(mapper, whole.getClass());
+        FieldsCell set = (FieldsCell) codec.set(whole, stamp -> Life.FOREVER, Optional.empty(), LIMITS)
+                .apply(STAMP);
+        FieldsCell updated = (FieldsCell) codec.update(fields, LIMITS).apply(STAMP);
+        assertArrayEquals(set.values(), updated.values());
+    }
+
+    record Renamed(@JsonAlias("title") String text, boolean completed) {}
+
+    record Brief(@JsonAlias("title") String text, boolean done) {}
+
+    /** An update adds the new name, and leaves the old one in the entry. */
+    @Test
+    void shouldReadAFieldByItsNameRatherThanByItsAlias() {
+        EntryCodec<Object> any = new EntryCodec<>(mapper, Object.class);
+        byte[] before = any.write(Map.of("title", "old", "completed", true, "done", true), LIMITS);
+        byte[] after = any.write(Map.of("title", "old", "text", "new", "completed", true, "done", true), LIMITS);
+        assertEquals(Optional.of(new Renamed("old", true)), new EntryCodec<>(mapper, Renamed.class).read(before));
+        assertEquals(Optional.of(new Renamed("new", true)), new EntryCodec<>(mapper, Renamed.class).read(after));
+        assertEquals(Optional.of(new Brief("new", true)), new EntryCodec<>(mapper, Brief.class).read(after));
+    }
+
+    record Refund(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXTERNAL_PROPERTY, property = "kind")
+            @JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
+            Payment by) {}
+
+    @Test
+    void shouldLeaveAnIdThatIsAFieldOfItsOwnToWhoUpdates() {
+        assertSameAsSet(new Refund(new Card(1)), Map.of("kind", "card", "by", new Card(1)));
+    }
+
     interface Payment {}
 
     record Card(int number) implements Payment {}
@@ -95,13 +151,8 @@ class FieldFormatsTest {
 
     @Test
     void shouldUpdateWithTheIdsOfTypesThatAFieldAsksFor() {
-        EntryCodec<Sale> sales = new EntryCodec<>(mapper, Sale.class);
         Sale sale = new Sale(new Card(1), List.of(new Card(2)));
-        FieldsCell set = (FieldsCell)
-                sales.set(sale, stamp -> Life.FOREVER, Optional.empty(), LIMITS).apply(STAMP);
-        FieldsCell updated = (FieldsCell) sales.update(Map.of("last", sale.last(), "all", sale.all()), LIMITS)
-                .apply(STAMP);
-        assertArrayEquals(set.values(), updated.values());
+        assertSameAsSet(sale, Map.of("last", sale.last(), "all", sale.all()));
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
