@@ -135,6 +135,21 @@ describe('the frontier of a partition', () => {
     expect(cellOf(one)).toBeUndefined();
   });
 
+  it('hides no own write that another replica has acknowledged during a repair', () => {
+    const one = subscribe('one');
+    asItWasLeft(one);
+    const place = { subId: 1, map: 'one', partition: PARTITION, depth: 0 };
+    subscriptions.handle(digest());
+    one.removePending(KEY, { cell: value(40, 1) }, true);
+    subscriptions.handle(frontier(3));
+    for (const next of [[digest()], []]) {
+      subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block: blockOf([]) });
+      for (const message of next) subscriptions.handle(message);
+    }
+    expect([one.slices[PARTITION]?.isCaughtUp, one.get(KEY)]).toEqual([true, 1]);
+    subscriptions.close();
+  });
+
   it('is taken once all is said to be sent where nothing else was', () => {
     const one = subscribe('one');
     asItWasLeft(one);

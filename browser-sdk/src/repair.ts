@@ -50,7 +50,7 @@ export class Repair {
   readonly #surplus: Set<string> = new Set();
   #root: Uint8Array = new Uint8Array(0);
   #position: Position | null = null;
-  /** From another replica. */
+  /** From another replica, so that what the answers lack is shown on for a while. */
   #isMoving = false;
   /** What its digests have told last. */
   frontierMs = 0;
@@ -118,7 +118,10 @@ export class Repair {
     if (this.#isRepaired()) return this.#finish();
     this.#isThorough = this.#phase === 'check';
     // What is asked now has what came live, if it still holds: that it was removed, or left a selection, may have been lost.
-    if (this.#isThorough && (this.#hasMissed || this.#replica.part)) this.#since.clear();
+    if (this.#isThorough && (this.#hasMissed || this.#replica.part)) {
+      this.#since.clear();
+      this.#isMoving ||= !this.#replica.part; // own writes are among it, which another replica may have taken
+    }
     this.#hasMissed = false;
     return this.#askDigests();
   }

@@ -83,30 +83,53 @@ class RepairTest {
                         .toList());
     }
 
+    /** A client that has nothing, and has asked a node for what that has. */
+    private static final class Repairing {
+        final NodeSlice node = new NodeSlice(MAP, PARTITION);
+        final Replica replica = TestReplicas.create(
+                MAP, MapKind.VALUES, new ClientClock(() -> 1_000, () -> 0, "me"), TestTurns.create());
+        final Subscriptions subscriptions = new Subscriptions(new Receding(() -> 0));
+
+        Repairing(Cell cell) {
+            subscriptions.add(replica);
+            subscriptions.goLive();
+            subscriptions.on(new Message.Store(0, 100, 1));
+            replica.slice(PARTITION).reach(new Position(100, 1, 0));
+            node.write("k0", cell);
+            subscriptions.on(node.digest(0, Prefixes.WIDTH_MAX));
+        }
+
+        void end() {
+            Deque<Message> questions = new ArrayDeque<>(subscriptions.takeQuestions());
+            while (!questions.isEmpty()) {
+                subscriptions.on(node.answer(questions.remove(), 1_000));
+                questions.addAll(subscriptions.takeQuestions());
+            }
+            assertTrue(replica.slice(PARTITION).isCaughtUp());
+        }
+    }
+
     /** The client never learns of the removal, as the node has forgotten it when it answers. */
     @Test
     void shouldNotKeepALiveChangeThatAForgottenRemovalHasOverruled() {
-        Replica replica = TestReplicas.create(
-                MAP, MapKind.VALUES, new ClientClock(() -> 1_000, () -> 0, "me"), TestTurns.create());
-        Subscriptions subscriptions = new Subscriptions(new Receding(() -> 0));
-        subscriptions.add(replica);
-        subscriptions.goLive();
-        subscriptions.on(new Message.Store(0, 100, 1));
-        NodeSlice node = new NodeSlice(MAP, PARTITION);
-        node.write("k0", FieldsCell.delete(Stamp.of(12, 0, "w")));
-        subscriptions.on(node.digest(0, Prefixes.WIDTH_MAX));
+        Repairing it = new Repairing(FieldsCell.delete(Stamp.of(12, 0, "w")));
         String[] names = {"f"};
         Cell ofASibling = FieldsCell.set(Stamp.of(4, 0, "w"), Life.FOREVER, names, new byte[] {1})
                 .merge(FieldsCell.update(Stamp.of(13, 0, "w"), names, new byte[] {2}));
-        subscriptions.on(node.write("k0", ofASibling));
-        subscriptions.on(node.advanceFrontier(14));
-        Deque<Message> questions = new ArrayDeque<>(subscriptions.takeQuestions());
-        while (!questions.isEmpty()) {
-            subscriptions.on(node.answer(questions.remove(), 1_000));
-            questions.addAll(subscriptions.takeQuestions());
-        }
-        assertEquals(Optional.empty(), replica.slice(PARTITION).get("k0"));
-        assertTrue(replica.slice(PARTITION).isCaughtUp());
+        it.subscriptions.on(it.node.write("k0", ofASibling));
+        it.subscriptions.on(it.node.advanceFrontier(14));
+        it.end();
+        assertEquals(Optional.empty(), it.replica.cell("k0"));
+    }
+
+    @Test
+    void shouldGoOnShowingAnOwnWriteThatAnotherReplicaHasAcknowledged() {
+        Repairing it = new Repairing(FieldsCell.delete(Stamp.of(12, 0, "w")));
+        Cell own = FieldsCell.set(Stamp.of(900, 0, "me"), Life.FOREVER, new String[] {"f"}, new byte[] {1});
+        it.replica.confirm("k0", () -> own);
+        it.subscriptions.on(it.node.advanceFrontier(1));
+        it.end();
+        assertEquals(Optional.of(own), it.replica.cell("k0"));
     }
 
     /** What came from a node, and to which question it is the answer. */

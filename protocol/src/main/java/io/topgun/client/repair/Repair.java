@@ -67,7 +67,7 @@ public final class Repair {
     private int repairs;
     private long root;
     private long frontierMs;
-    /** From another store. */
+    /** From another store, so that what the answers lack is shown on for a while. */
     private boolean moving;
     /** Something changed at the server since its first digest. */
     private boolean overtaken;
@@ -152,6 +152,7 @@ public final class Repair {
             // What is asked now has what came live, if it still holds: that it was removed, or left, may have been
             // lost.
             slice.leaveLiveToAnswers();
+            moving |= !slice.isOfSelection(); // own writes are among it, which another store may have taken
         }
         missed = false;
         return askDigests();
