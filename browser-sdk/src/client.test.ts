@@ -378,3 +378,11 @@ describe('listeners', () => {
     expect(before).toEqual({ text: 'milk', done: false });
   });
 });
+
+it('lists entries that are confirmed while the loop over them waits', async () => {
+  const map = (await live(connect())).getMap<number>('m');
+  await map.synced;
+  for (const key of ['a', 'b', 'c']) map.set(key, 1);
+  for (const [key] of map.entries()) await map.delete(key).server;
+  expect(map.size).toBe(0);
+});

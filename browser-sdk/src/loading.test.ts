@@ -32,6 +32,18 @@ describe('what is written to a map while it is loading', () => {
     expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2 });
   });
 
+  it('comes before what is written as loading ends', async () => {
+    const storage = new MemoryStore();
+    const before = await live(connect({ storage }));
+    await before.getMap('m').synced;
+    for (const value of [null, { a: 0 }]) await before.getMap('m').set('k', value).server;
+    await before.close();
+    const map = connect({ storage }).getMap<Record<string, number>>('m');
+    const later = map.loaded.then(() => map.update('k', { y: 2 }).server);
+    await Promise.all([map.update('k', { x: 1 }).server, later]);
+    expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2 });
+  });
+
   it('is what was passed in at the call, though the application changes that', async () => {
     const client = connect();
     const [notes, tags] = [client.getMap<object>('notes'), client.getORMap<object>('tags')];

@@ -98,15 +98,16 @@ export class Replica {
   }
 
   *entries(): IterableIterator<[string, Value]> {
+    const rest = new Set(this.#merged.keys()); // they may be confirmed while the caller waits
     for (const slice of this.slices) {
       for (const [key, confirmed] of slice.cells) {
+        rest.delete(key);
         const value = this.#view(this.#merged.get(key) ?? confirmed);
         if (value !== undefined) yield [key, value];
       }
     }
-    for (const [key, cell] of this.#merged) {
-      if (this.slices[partitionOf(key)]?.cells.get(key) !== undefined) continue;
-      const value = this.#view(cell);
+    for (const key of rest) {
+      const value = this.get(key);
       if (value !== undefined) yield [key, value];
     }
   }
@@ -199,10 +200,7 @@ export class Replica {
     if (mayBeKept || this.#concerns(partition, key)) this.dirty.add(partition);
   }
 
-  /**
-   * What to keep of a partition. A selection has in it what the server has taken, and no position then: what others have changed is told
-   * by a comparison.
-   */
+  /** What to keep of a partition. A selection has in it what the server has taken, and no position then: a comparison tells the rest. */
   kept(partition: number): Pick<Slice, 'position'> & { readonly cells: Iterable<[string, Cell]> } {
     const { position, cells } = this.slices[partition] as Slice;
     const taken = this.#untold.in(partition).filter(([key]) => this.#concerns(partition, key));

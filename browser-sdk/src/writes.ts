@@ -48,6 +48,11 @@ export class Writes {
     return [...this.#waiting.values()].includes(replica);
   }
 
+  /** Behind those that have waited, too: the application may hear first that the map is loaded. */
+  #waits(replica: Replica): boolean {
+    return replica.status === 'loading' || this.waitsFor(replica);
+  }
+
   /** `by` is what is added to a counter. */
   submit(replica: Replica, key: string, make: DeltaMaker, by = 0): Write {
     const id = this.#sender.nextId();
@@ -66,7 +71,7 @@ export class Writes {
 
   /** What was passed in for a write that may wait until its map is loaded: a copy then, as the application may change it meanwhile. */
   asOfNow(replica: Replica, input: unknown): unknown {
-    if (replica.status !== 'loading') return input;
+    if (!this.#waits(replica)) return input;
     try {
       const copy = normalize(input, this.#limits().depthMax + 1);
       // With the fields that are `undefined`: an update removes these.
@@ -78,7 +83,7 @@ export class Writes {
 
   /** As `submit`, stamped now, but made once the kept cells are loaded. */
   submitWhenLoaded(replica: Replica, key: string, make: DeltaMaker): Write {
-    if (this.#isClosed || replica.status !== 'loading') return this.submit(replica, key, make);
+    if (this.#isClosed || !this.#waits(replica)) return this.submit(replica, key, make);
     const id = this.#sender.nextId();
     const made = this.#clock.next();
     const { postdatedMs } = this.#clock;
