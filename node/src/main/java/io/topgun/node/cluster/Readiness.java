@@ -255,7 +255,8 @@ public final class Readiness {
         if (lasting < Math.min(Math.min(REMAINING, replicas), notLeaving(view).count())) {
             return true;
         }
-        Predicate<NodeInfo> runs = node -> node.replicas().of(partition).isRunning();
+        Predicate<NodeInfo> runs =
+                node -> node.replicas().of(partition).isRunning() || directory.slot(node, partition) >= 0;
         long slots =
                 replicas - notLeaving(view).filter(NodeInfo::lags).filter(runs).count();
         long nodes = notLeaving(view)

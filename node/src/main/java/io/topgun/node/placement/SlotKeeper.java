@@ -13,6 +13,7 @@ import io.topgun.node.partition.ReplicaSettings;
 import io.topgun.node.partition.StoredPartitions;
 import io.topgun.node.settings.ClusterSettings;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -188,22 +189,21 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
 
     /**
      * Of all keepers one acts, that of the first node that stays; rather one that has run before, as one with an empty disk keeps
-     * no places for those who are away, and is not told who had what by nodes of an earlier version.
+     * no places for those who are away, and is not told who had what by nodes of an earlier version. Among these rather one
+     * that does not lag, as it has to hear the coordinators in time.
      */
     static Optional<NodeInfo> acting(ClusterView view) {
-        List<NodeInfo> staying = view.nodes().stream()
+        return view.nodes().stream()
                 .filter(node -> node.isReachable() && !node.isLeaving())
-                .toList();
-        return staying.stream()
-                .filter(node -> node.incarnation() > 1)
-                .findFirst()
-                .or(() -> staying.stream().findFirst());
+                .min(Comparator.comparing((NodeInfo node) -> node.incarnation() <= 1)
+                        .thenComparing(NodeInfo::lags)
+                        .thenComparing(NodeInfo::id));
     }
 
     /** A node that sharding has not heard of is no home, and a slot may be placed although nobody has told that it runs. */
     private void askWhatIsPlaced() {
         isAsking = true;
-        getContext().pipeToSelf(regions.placed(), (placed, never) -> new Answered(placed));
+        getContext().pipeToSelf(regions.placed(directory::view), (placed, never) -> new Answered(placed));
     }
 
     /** What was sent to a slot may have been lost behind its placement, and with it the start of its replica. */

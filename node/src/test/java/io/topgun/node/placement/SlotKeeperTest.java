@@ -27,6 +27,14 @@ class SlotKeeperTest {
         assertEquals(2, acting(node(1, 1, true), node(2, 1, false)));
     }
 
+    /** Its questions to the coordinators would never be answered in time. */
+    @Test
+    void shouldNotLeaveItToOneThatLagsWhereAnotherKeepsUp() {
+        NodeInfo congested = node(1, 7, false).fault(NodeInfo.CONGESTED);
+        assertEquals(2, acting(congested, node(2, 7, false)));
+        assertEquals(1, acting(congested, node(2, 1, false)), "that one would know nothing");
+    }
+
     /** It does not know who had what when all were stopped. */
     @Test
     void shouldNotLeaveItToOneWithAnEmptyDiskWhereAnotherHasRunBefore() {

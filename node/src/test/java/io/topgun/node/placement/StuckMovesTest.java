@@ -1,11 +1,17 @@
 package io.topgun.node.placement;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.typesafe.config.ConfigFactory;
+import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.NodeId;
+import io.topgun.node.cluster.NodeInfo;
+import io.topgun.node.cluster.Replicas;
 import io.topgun.node.partition.PartitionReplica;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -136,6 +142,23 @@ class StuckMovesTest {
         awaitHandOff();
         hasHandedOff = true;
         await().atMost(PATIENCE).until(() -> placements.get() == 2);
+    }
+
+    /** The silent region has the address of the one that answers. */
+    @Test
+    void shouldTellWhereSlotsCanGoThoughARegionIsSilentUnlessANodeIs() {
+        String own = Cluster.get(kit.system()).selfMember().address().toString();
+        await().atMost(PATIENCE).until(() -> open(own, true).equals(Set.of(own)));
+        assertEquals(Set.of(), open(own, false));
+    }
+
+    private Set<String> open(String address, boolean isReachable) {
+        NodeInfo node = new NodeInfo(new NodeId(address, 1), 1, 1, "", isReachable, false, Replicas.NONE);
+        return regions.placed(() -> new ClusterView(node.id(), List.of(node)))
+                .toCompletableFuture()
+                .join()
+                .open()
+                .getFirst();
     }
 
     @Test
