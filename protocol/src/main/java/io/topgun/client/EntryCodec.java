@@ -23,9 +23,12 @@ import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Selection;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -209,11 +212,21 @@ final class EntryCodec<T> {
      * @param hasIds whether values have the ids of their types where these are expected; no selection can name one
      */
     private TokenBuffer fields(Map<String, ?> fields, boolean hasIds) throws IOException {
+        Map<String, @Nullable Object> values = new HashMap<>();
+        Set<String> ids = new HashSet<>();
+        for (Map.Entry<String, ?> field : fields.entrySet()) {
+            Object value = fieldWriters.formatted(field.getKey(), field.getValue());
+            values.put(field.getKey(), value);
+            if (value instanceof Formatted formatted) {
+                formatted.idField().ifPresent(ids::add);
+            }
+        }
+        values.keySet().removeAll(ids); // or they would be there twice
         TokenBuffer json = new TokenBuffer(mapper, false);
         json.writeStartObject();
-        for (Map.Entry<String, ?> field : fields.entrySet()) {
+        for (Map.Entry<String, @Nullable Object> field : values.entrySet()) {
             json.writeFieldName(field.getKey());
-            Object value = fieldWriters.formatted(field.getKey(), field.getValue());
+            Object value = field.getValue();
             write(value, hasIds ? fieldWriters.of(field.getKey(), value) : mapper.writer(), json);
         }
         json.writeEndObject();

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,9 +69,6 @@ final class FieldWriters {
                     : FORMATS.stream()
                             .<Annotation>map(getter::getAnnotation)
                             .filter(Objects::nonNull)
-                            // That id is a field of its own, for who updates to name.
-                            .filter(it -> !(it instanceof JsonTypeInfo id
-                                    && id.include() == JsonTypeInfo.As.EXTERNAL_PROPERTY))
                             .toList();
         }
 
@@ -81,7 +79,9 @@ final class FieldWriters {
 
         /** Of which subtype an entry is nobody knows here. */
         Field beside(Field other) {
-            return format.equals(other.format) ? this : new Field(owner, type, List.of(), aliases);
+            List<String> all =
+                    Stream.concat(aliases.stream(), other.aliases.stream()).toList();
+            return new Field(owner, type, format.equals(other.format) ? format : List.of(), all);
         }
     }
 
@@ -135,6 +135,9 @@ final class FieldWriters {
 
     /** The names of fields by their aliases, but for those that are names themselves. */
     Map<String, String> namesByAlias() {
+        if (type.isJavaLangObject()) { // of which every registered type is a subtype
+            return Map.of();
+        }
         Map<String, String> names = new HashMap<>();
         declared().forEach((name, field) -> field.aliases().forEach(alias -> names.put(alias, name)));
         names.keySet().removeAll(declared().keySet());
@@ -167,7 +170,7 @@ final class FieldWriters {
             Map<String, Field> own = new HashMap<>();
             bean.findProperties().forEach(property -> own.put(property.getName(), new Field(bean.getType(), property)));
             own.forEach((name, field) -> fields.merge(name, field, Field::beside));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | IllegalStateException e) {
             // Jackson cannot write that type, as for two getters of one name. It may still read it, and so may a
             // selection.
         }

@@ -115,6 +115,7 @@ public final class LiveMap<T> extends Live<T> {
      *
      * <p>Here and in a selection a field goes by its name in JSON, as by its {@code @JsonProperty}. A value of the field's type is written as
      * its annotations say, {@code @JsonFormat} or {@code @JsonIgnoreProperties} among them, unless it is of an unwrapped object, or the type and its subtypes differ in these.
+     * Where an entry has a field by its name and by a {@code @JsonAlias}, that of the name is read, whichever was written last.
      */
     public CompletableFuture<Level> update(String key, Map<String, ?> fields) {
         return attempt(

@@ -128,13 +128,23 @@ class FieldFormatsTest {
         assertEquals(Optional.of(new Brief("new", true)), new EntryCodec<>(mapper, Brief.class).read(after));
     }
 
+    @Test
+    void shouldKnowNoAliasesOfWhatMayBeAnything() {
+        ObjectMapper knowing = mapper.copy();
+        knowing.registerSubtypes(Renamed.class);
+        EntryCodec<Object> any = new EntryCodec<>(knowing, Object.class);
+        Map<String, String> both = Map.of("title", "a", "text", "b");
+        assertEquals(Optional.of(both), any.read(any.write(both, LIMITS)));
+    }
+
     record Refund(
             @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXTERNAL_PROPERTY, property = "kind")
             @JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
             Payment by) {}
 
     @Test
-    void shouldLeaveAnIdThatIsAFieldOfItsOwnToWhoUpdates() {
+    void shouldUpdateAnIdThatIsAFieldOfItsOwnWithItsValue() {
+        assertSameAsSet(new Refund(new Card(1)), Map.of("by", new Card(1)));
         assertSameAsSet(new Refund(new Card(1)), Map.of("kind", "card", "by", new Card(1)));
     }
 
