@@ -11,6 +11,14 @@ import { isPlainObject, normalize, type Value } from './value.ts';
 import { type ValueCell, valueCell } from './value-cell.ts';
 import { encodeValue } from './value-order.ts';
 
+/** A delta that the server has not confirmed. */
+export interface PendingDelta {
+  readonly cell: Cell;
+  /** Of an operation that this client is to send; else 0, or none. */
+  readonly id?: number;
+  readonly isQuiet?: boolean;
+}
+
 /*
  * What an application's calls become: deltas. Everything here throws a `TopGunError` for input that
  * the server would refuse.

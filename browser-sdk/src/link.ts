@@ -5,6 +5,18 @@ import { TopGunError } from './error.ts';
 import { inOrder } from './in-order.ts';
 import { inflate, isCompressed } from './inflate.ts';
 import { KEPT_LIMITS } from './limits.ts';
+import {
+  ANSWER_WITHIN_MS,
+  BYTES_PER_MS_MIN,
+  HOP_AFTER_MS,
+  HOP_JITTER_MS,
+  HURRIED_PING_AFTER_MS,
+  PATIENCE_MS_MAX,
+  PING_AFTER_MS,
+  SIGN_EVERY_MS,
+  STABLE_AFTER_MS,
+  TOKEN_WITHIN_MS,
+} from './link-times.ts';
 import type { Hello, Message, Unknown, Welcome } from './message.ts';
 import { decodeFrame, encodeFrame } from './message-codec.ts';
 import { warn } from './warn.ts';
@@ -30,23 +42,6 @@ export interface LinkListener {
   onError(error: TopGunError): void;
 }
 
-const ANSWER_WITHIN_MS = 10_000;
-/** Less than a server waits for HELLO. */
-const TOKEN_WITHIN_MS = 8_000;
-const PATIENCE_MS_MAX = 300_000;
-/** What a link is taken to carry at least: 32 kbit/s. */
-const BYTES_PER_MS_MIN = 4;
-/** While it waits for long: a server, or a proxy, closes what is silent for a minute. */
-const SIGN_EVERY_MS = 20_000;
-/** Of a node that is connected to, while there are others. */
-const HOP_AFTER_MS = 3_000;
-/** Spreads over the other nodes' time the clients of one that is gone. */
-const HOP_JITTER_MS = 100;
-const PING_AFTER_MS = 15_000;
-/** Of a node that was sent something and has said nothing since. */
-const HURRIED_PING_AFTER_MS = 3_000;
-/** Less than a cluster takes to give up a node, behind which the last one asks for a new greeting. */
-const STABLE_AFTER_MS = 5_000;
 const PLAIN = ['topgun.1'];
 const COMPRESSED_OR_PLAIN = ['topgun.1.deflate', 'topgun.1'];
 /** Close codes of RFC 6455. */

@@ -138,8 +138,9 @@ describe('a listener of writes', () => {
     expect(peer.operations.map(({ key }) => key)).toEqual(['a', 'b']);
   });
 
-  it('is not told of an update that changes nothing', () => {
+  it('is not told of an update that changes nothing', async () => {
     const map = connect().getMap<{ isEdited: boolean }>('m');
+    await map.loaded;
     map.subscribe(() => {});
     let calls = 0;
     map.onWrite((key) => ++calls < CALLS_MAX && map.update(key, { isEdited: true }));

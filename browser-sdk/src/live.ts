@@ -18,7 +18,7 @@ export function live<V, M extends object>(replica: () => Replica, own: M): M & L
       return replica().size;
     },
     get loaded() {
-      return replica().loaded.promise;
+      return replica().ready;
     },
     get synced() {
       return replica().synced.promise;

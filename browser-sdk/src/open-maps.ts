@@ -96,9 +96,10 @@ export class OpenMaps {
     for (const name of names) {
       if (!this.#leaving.has(name)) continue;
       const replica = this.#replicas.get(name);
-      if (replica && (sender.outbox.concerns(replica.map) || writes.waitsFor(replica))) continue;
+      const isUnused = replica && !replica.isWatched;
+      if (isUnused && (sender.outbox.concerns(replica.map) || writes.waitsFor(replica))) continue;
       this.#leaving.delete(name);
-      if (replica !== undefined && !replica.isWatched) this.#letGo(replica);
+      if (isUnused) this.#letGo(replica);
     }
   }
 

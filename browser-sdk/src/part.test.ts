@@ -183,6 +183,18 @@ describe('an entry that is changed offline', () => {
     expect(entered).toEqual([{ key: 'a', value: card }]);
   });
 
+  it('comes to another selection with what others have changed behind an own write', async () => {
+    const [client, todo, doing] = await openBoard();
+    client.connection.resume();
+    const written = await todo.update('a', { list: 'todo' }).server;
+    const laterMs = written.ok ? written.stamp.ms + 1 : 0;
+    peer.change(2, { map: todo.name, key: 'a', cell: update(laterMs, { text: 'oat' }) });
+    await until('it has come', () => todo.get('a')?.text === 'oat');
+    client.connection.pause();
+    todo.update('a', { list: 'doing' });
+    expect(doing.get('a')).toEqual({ list: 'doing', text: 'oat' });
+  });
+
   it('comes back if the server refuses that', async () => {
     const [client, todo, doing] = await openBoard();
     todo.update('a', { list: 'doing' });

@@ -1,6 +1,7 @@
 import type { Cell } from './cell.ts';
+import type { PendingDelta } from './delta.ts';
 import { join } from './join.ts';
-import type { PendingDelta, Replica } from './replica.ts';
+import type { Replica } from './replica.ts';
 import { nameOf } from './stamp.ts';
 
 /** Long enough for the replicas of a partition to bring each other up to date. */

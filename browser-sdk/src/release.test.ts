@@ -69,6 +69,19 @@ describe('a map that is let go of', () => {
     expect(client.release('numbers')).toBe(false);
   });
 
+  it('is kept for who was subscribed, though that ends before its writes are sent', async () => {
+    const client = await live(connect());
+    const numbers = client.getMap<number>('numbers');
+    const write = numbers.set('a', 1);
+    const unsubscribe = numbers.subscribe(() => {});
+    client.release('numbers');
+    await Promise.resolve();
+    unsubscribe();
+    await write.server;
+    await numbers.set('a', 2).server;
+    expect(numbers.get('a')).toBe(2);
+  });
+
   it('is there again for who subscribes to the handle from before', async () => {
     const client = await live(connect());
     const numbers = client.getMap<number>('numbers');

@@ -2,6 +2,7 @@ import type { ChangeBatch, MapStatus, Unsubscribe } from './api.ts';
 import { type Cell, isSame, isSameView, isVisible, lifeOf, prune, viewOf } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
 import { Deferred } from './deferred.ts';
+import type { PendingDelta } from './delta.ts';
 import type { TopGunError } from './error.ts';
 import { Expiries } from './expiries.ts';
 import { join, overlay, touchesNothing } from './join.ts';
@@ -16,14 +17,6 @@ import { Slice } from './slice.ts';
 import { UnreadFields } from './unread-fields.ts';
 import { Untold } from './untold.ts';
 import type { Value } from './value.ts';
-
-/** A delta that the server has not confirmed. */
-export interface PendingDelta {
-  readonly cell: Cell;
-  /** Of an operation that this client is to send; else 0, or none. */
-  readonly id?: number;
-  readonly isQuiet?: boolean;
-}
 
 /**
  * The local replica of one map: confirmed cells, and over them what is still in the outbox. What an
@@ -45,6 +38,8 @@ export class Replica {
   readonly expiries: Expiries = new Expiries();
   readonly nowMs: () => number;
   readonly loaded: Deferred = new Deferred();
+  /** For the application: a tick later, and so behind the writes that have waited. */
+  readonly ready: Promise<void> = this.loaded.promise.then();
   readonly synced: Deferred = new Deferred();
   status: MapStatus = 'loading';
   error: TopGunError | undefined;
@@ -134,8 +129,11 @@ export class Replica {
   addPending(key: string, delta: PendingDelta): boolean {
     const before = this.#cellIn(partitionOf(key), key);
     this.#pending.set(key, (this.#pending.get(key) ?? new Set<PendingDelta>()).add(delta));
-    const isAll = before !== this.part?.departed(key) && before?.kind === delta.cell.kind;
-    const isChanged = isAll ? this.#showWith(key, before, delta.cell) : this.refresh(key);
+    const isAll = before?.kind === delta.cell.kind && before !== this.part?.departed(key);
+    // Of one that comes into a selection another one knows what others have changed.
+    const enters = isAll && !this.#isOurs(before) && this.#isOurs(overlay(before, delta.cell));
+    const isChanged =
+      isAll && !enters ? this.#showWith(key, before, delta.cell) : this.refresh(key);
     return isChanged && !delta.isQuiet;
   }
 

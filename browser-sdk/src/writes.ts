@@ -48,7 +48,7 @@ export class Writes {
     return [...this.#waiting.values()].includes(replica);
   }
 
-  /** Behind those that have waited, too: the application may hear first that the map is loaded. */
+  /** Behind those that have waited, too: a listener may hear first that the map is loaded. */
   #waits(replica: Replica): boolean {
     return replica.status === 'loading' || this.waitsFor(replica);
   }
