@@ -67,7 +67,8 @@ public final class ImportCommand {
     }
 
     private Ended execute(ImportOptions options) throws IOException, InterruptedException {
-        Path stateFile = ResumeFiles.of(environment, home).of(options);
+        ResumeFiles files = ResumeFiles.of(environment, home);
+        Path stateFile = files.of(options);
         ResumeState.load(stateFile).ifPresent(earlier -> out.println(goingOn(earlier, stateFile)));
         try (Uplink uplink = new Uplink(options.url(), options.token(), newWriter())) {
             Importer.Start start = new Importer.Start(stateFile, uplink.greet(), Uplink.ANSWER);
@@ -81,6 +82,10 @@ public final class ImportCommand {
                 }
                 try (RowFile file = new RowFile(options.file());
                         Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size())) {
+                    if (!files.of(options).equals(stateFile)) {
+                        // Rows are stamped by their numbers: one that has moved up would lose to what it is to replace.
+                        throw new IOException(options.file() + " has changed since the import began");
+                    }
                     switch (new Importer(options, file, uplink, progress, start).run()) {
                         case Importer.Outcome outcome -> {
                             return new Ended(outcome, progress.seconds());

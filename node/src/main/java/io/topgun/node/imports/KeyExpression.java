@@ -31,6 +31,9 @@ final class KeyExpression {
      * @throws IllegalArgumentException that says what is wrong with it
      */
     static KeyExpression parse(String text) {
+        if (text.indexOf('\uFFFD') >= 0) { // what Java makes of arguments that are not in the locale's encoding
+            throw new IllegalArgumentException("letters of " + text + " are lost: set LC_ALL=C.UTF-8");
+        }
         if (text.indexOf('{') < 0 && text.indexOf('}') < 0) {
             return new KeyExpression(List.of(path(text)));
         }

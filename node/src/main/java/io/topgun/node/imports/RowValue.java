@@ -130,7 +130,7 @@ sealed interface RowValue {
         };
     }
 
-    /** Digits alone, so that a key looks like the number in the file. */
+    /** Digits alone, as few as tell the double. */
     private static String plain(double number) {
         return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
     }

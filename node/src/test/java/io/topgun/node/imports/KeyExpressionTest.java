@@ -69,7 +69,8 @@ class KeyExpressionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a..b", ".a", "a.", "{", "}", "{a", "a}", "{a}}", "{{a}", "{}", "x{a.}y"})
+    @ValueSource(
+            strings = {"", "a..b", ".a", "a.", "{", "}", "{a", "a}", "{a}}", "{{a}", "{}", "x{a.}y", "citt\uFFFD:{a}"})
     void shouldRefuseAnExpressionThatIsNone(String expression) {
         assertThrows(IllegalArgumentException.class, () -> KeyExpression.parse(expression));
     }
