@@ -1,12 +1,14 @@
 package io.topgun.node.placement;
 
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.partition.PartitionReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -96,21 +98,24 @@ final class SlotRegions {
     }
 
     /** One that is only slow seems to have no slots; it fails for one that may be about to be given up, which might be made a home. */
-    private CompletableFuture<Map.Entry<Address, ShardRegionStats>> ask(
+    CompletableFuture<Map.Entry<Address, ShardRegionStats>> ask(
             Address node, ActorRef ownRegion, Supplier<ClusterView> view) {
+        Optional<NodeId> asked = reachableAt(node, view.get());
         ActorSelection region =
                 system.classicSystem().actorSelection(ownRegion.path().toStringWithAddress(node));
         return Patterns.ask(region, ShardRegion.getRegionStatsInstance(), ANSWER_TIMEOUT)
                 .toCompletableFuture()
-                .exceptionallyCompose(late -> isReachable(node, view.get())
+                .exceptionallyCompose(late -> asked.isPresent() && asked.equals(reachableAt(node, view.get()))
                         ? CompletableFuture.completedFuture(NO_SLOTS)
                         : CompletableFuture.failedFuture(late))
                 .thenApply(stats -> Map.entry(node, (ShardRegionStats) stats));
     }
 
-    private static boolean isReachable(Address address, ClusterView view) {
+    private static Optional<NodeId> reachableAt(Address address, ClusterView view) {
         return view.nodes().stream()
-                .anyMatch(node -> node.isReachable() && node.id().address().equals(address.toString()));
+                .filter(node -> node.isReachable() && node.id().address().equals(address.toString()))
+                .map(NodeInfo::id)
+                .findAny();
     }
 
     private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> answers) {

@@ -14,9 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -153,12 +156,29 @@ class StuckMovesTest {
     }
 
     private Set<String> open(String address, boolean isReachable) {
-        NodeInfo node = new NodeInfo(new NodeId(address, 1), 1, 1, "", isReachable, false, Replicas.NONE);
-        return regions.placed(() -> new ClusterView(node.id(), List.of(node)))
+        return regions.placed(() -> view(address, 1, isReachable))
                 .toCompletableFuture()
                 .join()
                 .open()
                 .getFirst();
+    }
+
+    private static ClusterView view(String address, long run, boolean isReachable) {
+        NodeInfo node = new NodeInfo(new NodeId(address, run), 1, 1, "", isReachable, false, Replicas.NONE);
+        return new ClusterView(node.id(), List.of(node));
+    }
+
+    @Test
+    void shouldDoWithoutAnAnswerOnlyOfANodeThatIsThereAllTheTime() {
+        Address own = Cluster.get(kit.system()).selfMember().address();
+        ClusterView there = view(own.toString(), 1, true);
+        var answers = Stream.of(there, view(own.toString(), 1, false), view(own.toString(), 2, true))
+                .map(later -> regions.ask(own, silent, List.of(there, later).iterator()::next))
+                .map(answer -> answer.handle((told, failure) -> failure == null))
+                .toList();
+        assertEquals(
+                List.of(true, false, false),
+                answers.stream().map(CompletableFuture::join).toList());
     }
 
     @Test
