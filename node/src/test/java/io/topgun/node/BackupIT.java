@@ -196,11 +196,14 @@ class BackupIT {
     @Test
     @Tag("slow")
     void shouldNotTakeTheBackupOfAnotherNodeThatHasTheAddress() throws Exception {
-        try (NodeProcess other = NodeProcess.start(dir.resolve("other"), "");
-                NodeProcess meant =
-                        NodeProcess.start(dir.resolve("meant"), "topgun.http.public-url = \"" + url(other) + "\"")) {
-            assertTrue(backUp(1, "--all", "--url", url(meant)).contains("another node than was meant"));
-            assertTrue(MADE.matcher(backUp(0, "--all", "--url", url(other))).find());
+        Map<String, String> token = Map.of("TOPGUN_TOKEN", "a-token-of-this-test");
+        String tokens = "topgun.auth.tokens = [a-token-of-this-test]\n";
+        try (NodeProcess other = NodeProcess.start(dir.resolve("other"), tokens);
+                NodeProcess meant = NodeProcess.start(
+                        dir.resolve("meant"), tokens + "topgun.http.public-url = \"" + url(other) + "\"")) {
+            assertTrue(backUp(token, 1, "--all", "--url", url(meant)).contains("another node than was meant"));
+            assertTrue(
+                    MADE.matcher(backUp(token, 0, "--all", "--url", url(other))).find());
         }
     }
 

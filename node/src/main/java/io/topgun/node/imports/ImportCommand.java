@@ -3,6 +3,7 @@ package io.topgun.node.imports;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -82,7 +83,7 @@ public final class ImportCommand {
                 }
                 try (RowFile file = new RowFile(options.file());
                         Progress progress = new Progress(out, isTerminal(), System::nanoTime, file.size())) {
-                    if (!files.of(options).equals(stateFile)) {
+                    if (Files.exists(stateFile) && !files.of(options).equals(stateFile)) {
                         // Rows are stamped by their numbers: one that has moved up would lose to what it is to replace.
                         throw new IOException(options.file() + " has changed since the import began");
                     }

@@ -9,6 +9,7 @@ import io.topgun.node.NodeProcess;
 import io.topgun.node.imports.Commands.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,31 @@ class RaisedLimitImportIT {
                 assertEquals(
                         Optional.of(large),
                         client.getMap("m", String.class).fetch("0").join());
+            }
+        }
+    }
+
+    @Test
+    void shouldNotSendAnotherFileUnderTheSameStampsWhenItBeginsAnew(@TempDir Path dir) throws Exception {
+        List<String> rows = IntStream.range(0, 300_000)
+                .mapToObj("{\"key\":\"%d\",\"value\":1}"::formatted)
+                .toList();
+        Path file = Files.write(dir.resolve("rows.jsonl"), rows);
+        Path shorter = Files.write(dir.resolve("shorter.jsonl"), rows.subList(1, rows.size()));
+        String port = "topgun.http.port = " + NodeProcess.freePort();
+        try (Commands commands = new Commands(dir)) {
+            Run run;
+            try (NodeProcess node =
+                    NodeProcess.start(dir.resolve("node"), port + "\ntopgun.limits.value-bytes-max = 1 KiB")) {
+                run = commands.start("import", file.toString(), "m", "--url", "http://127.0.0.1:" + node.port());
+                await().atMost(Duration.ofSeconds(60)).until(() -> commands.rowsDone() > 0 || !run.isAlive());
+                node.kill();
+            }
+            Files.move(shorter, file, StandardCopyOption.REPLACE_EXISTING);
+            try (NodeProcess node = NodeProcess.start(dir.resolve("node"), port)) {
+                var unused = node.port(); // until it is ready
+                assertEquals(1, run.exitCode(), run::output);
+                assertTrue(run.output().contains("has changed since the import began"), run::output);
             }
         }
     }
