@@ -138,9 +138,8 @@ describe('a listener of writes', () => {
     expect(peer.operations.map(({ key }) => key)).toEqual(['a', 'b']);
   });
 
-  it('is not told of an update that changes nothing', async () => {
+  it('is not told of an update that changes nothing', () => {
     const map = connect().getMap<{ isEdited: boolean }>('m');
-    await map.loaded;
     map.subscribe(() => {});
     let calls = 0;
     map.onWrite((key) => ++calls < CALLS_MAX && map.update(key, { isEdited: true }));

@@ -35,8 +35,8 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
           cell?.kind === 'value'
             ? rewriteDelta(cell, fields, stamp, limits, replica().nowMs())
             : updateDelta(fields, stamp, limits),
-        // A value is written whole, so all that was written to it before has to be there. An own object may hide one.
-        replica().cell(key)?.kind === 'fields' && !replica().isPending(key),
+        // A value is written whole, so all that was written to it before has to be there.
+        replica().cell(key)?.kind === 'fields',
       );
     },
     delete: (key) =>

@@ -55,19 +55,6 @@ describe('what is written to a map while it is loading', () => {
     expect(await read).toEqual({ a: 0, x: 1 });
   });
 
-  it('keeps an update of an object that was just set where a value is kept', async () => {
-    const storage = new MemoryStore();
-    const before = await live(connect({ storage }));
-    await before.getMap('m').set('k', null).server;
-    await before.close();
-    const client = connect({ storage });
-    client.connection.pause();
-    const map = client.getMap<Record<string, number>>('m');
-    map.set('k', { a: 1 });
-    await Promise.all([map.update('k', { b: 2 }).local, map.loaded]);
-    expect(map.get('k')).toEqual({ a: 1, b: 2 });
-  });
-
   it('is what was passed in at the call, though the application changes that', async () => {
     const client = connect();
     const [notes, tags] = [client.getMap<object>('notes'), client.getORMap<object>('tags')];
