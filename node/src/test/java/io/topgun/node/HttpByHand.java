@@ -81,6 +81,15 @@ abstract class HttpByHand {
         return new DataInputStream(in).readNBytes(Integer.parseInt(length.group(1)));
     }
 
+    /** By no client with a pool: its idle connection would take a place for 30 s. */
+    static String text(String path) throws IOException {
+        try (Socket socket = connect()) {
+            send(socket, "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+            InputStream in = socket.getInputStream();
+            return new String(body(head(in), in), StandardCharsets.UTF_8);
+        }
+    }
+
     static String get(String path) {
         return "GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n";
     }

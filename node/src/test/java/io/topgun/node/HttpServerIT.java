@@ -43,7 +43,7 @@ class HttpServerIT extends HttpByHand {
 
     @Test
     void shouldExplainEveryMetricAndHaveThoseOfTheAlerts() throws Exception {
-        String metrics = node.get("/metrics").body();
+        String metrics = text("/metrics");
         assertTrue(metrics.contains("topgun_store_commit_seconds_count"), metrics);
         assertTrue(metrics.lines().anyMatch(line -> line.matches("disk_free_bytes.path=\".*/store\".*")), metrics);
         assertEquals(
