@@ -14,13 +14,18 @@ class HeldStore extends MemoryStore {
   }
 }
 
+/** Leaves `{ a: 0 }` under `k` as a value, which an update writes whole. */
+async function keepAsValue(storage: MemoryStore): Promise<void> {
+  const before = await live(connect({ storage }));
+  await before.getMap('m').synced;
+  for (const value of [null, { a: 0 }]) await before.getMap('m').set('k', value).server;
+  await before.close();
+}
+
 describe('what is written to a map while it is loading', () => {
   it('is made in its order where an object is kept as a value', async () => {
     const storage = new HeldStore();
-    const before = await live(connect({ storage }));
-    await before.getMap('m').synced;
-    for (const value of [null, { a: 0 }]) await before.getMap('m').set('k', value).server;
-    await before.close();
+    await keepAsValue(storage);
     const held = new Deferred<void>();
     storage.held = held.promise;
     const map = connect({ storage }).getMap<Record<string, number>>('m');
@@ -34,14 +39,24 @@ describe('what is written to a map while it is loading', () => {
 
   it('comes before what is written as loading ends', async () => {
     const storage = new MemoryStore();
-    const before = await live(connect({ storage }));
-    await before.getMap('m').synced;
-    for (const value of [null, { a: 0 }]) await before.getMap('m').set('k', value).server;
-    await before.close();
+    await keepAsValue(storage);
     const map = connect({ storage }).getMap<Record<string, number>>('m');
     const later = map.loaded.then(() => map.update('k', { y: 2 }).server);
     await Promise.all([map.update('k', { x: 1 }).server, later]);
     expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2 });
+  });
+
+  it('comes before what a listener writes between two that have waited', async () => {
+    const storage = new MemoryStore();
+    await keepAsValue(storage);
+    const map = connect({ storage }).getMap<Record<string, number>>('m');
+    map.subscribe(() => {});
+    const end = map.onWrite(() => {
+      end();
+      map.update('k', { z: 3 });
+    });
+    await Promise.all([{ x: 1 }, { y: 2 }].map((fields) => map.update('k', fields).server));
+    expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2, z: 3 });
   });
 
   it('is there for who has waited until the map is loaded', async () => {
