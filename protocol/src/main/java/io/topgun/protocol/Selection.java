@@ -128,9 +128,23 @@ public record Selection(String name, String map, List<String> fields, ByteBuffer
 
     /** Whether all that it has another one has, too, as it compares at least the same. */
     public boolean isPartOf(Selection other) {
+        return map.equals(other.map) && other.isIn(wanted());
+    }
+
+    private HeldFields wanted() {
         byte[] own = new byte[values.remaining()];
         values.duplicate().get(own);
-        return map.equals(other.map) && other.isIn(HeldFields.of(fields.toArray(new String[0]), own));
+        return HeldFields.of(fields.toArray(new String[0]), own);
+    }
+
+    /** Whether a change, merged into nothing or into any of these entries, leaves one of them or none. */
+    public boolean isKeptBy(FieldsCell change) {
+        if (change.isPresent()) {
+            return has(change);
+        }
+        List<String> written = Arrays.stream(change.names()).filter(fields::contains).toList();
+        return written.isEmpty()
+                || HeldFields.of(change.names(), change.values()).of(written).equals(wanted().of(written));
     }
 
     /** Whether an entry is one of them, however long it lives. */

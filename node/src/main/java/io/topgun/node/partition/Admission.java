@@ -238,6 +238,9 @@ final class Admission {
         if (op.delta().newestMs() > stampMsMax) {
             return rejection(op, ErrorCode.FUTURE_STAMP, "the stamp is ahead of this node's clock");
         }
+        if (!allowed.isToGoOn(op)) {
+            return rejection(op, ErrorCode.FORBIDDEN, "no right to make an entry so");
+        }
         if (!allowed.isToBe(op, joined)) {
             return allowed.mayBeSoon(op, joined)
                     ? rejection(op, ErrorCode.NOT_PERSISTED, "not yet a change of an own entry")

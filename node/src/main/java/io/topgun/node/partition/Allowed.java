@@ -48,6 +48,17 @@ public record Allowed(List<Selection> rows, long nowMs) {
         return !state.isVisible(nowMs) && setMs > state.newestMs();
     }
 
+    /**
+     * Whether it would be allowed without what has overruled it here, too. It goes on as it came: to readers who lack the entry, and to
+     * siblings that lack the later write and may make a value of it. Of a touch the whole object goes on.
+     */
+    boolean isToGoOn(Op op) {
+        return !isLimited(op)
+                || !(op.delta() instanceof FieldsCell change)
+                || change.isTouch()
+                || rows.stream().anyMatch(some -> some.map().equals(op.map()) && some.isKeptBy(change));
+    }
+
     /** Whether it may be allowed soon: others may have what is missing here, and the time of a stamp will come. */
     boolean mayBeSoon(Op op, Cell next) {
         boolean mayBeBehind = next instanceof FieldsCell fields && !fields.isPresent();

@@ -25,10 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that may write only the entries of a map that are its own. */
 class AllowedTest {
-    private static final List<Selection> ADAS =
-            List.of(Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow());
+    private static final Selection ADAS = Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow();
 
     private final PartitionState state = Histories.state();
+    private List<Selection> rows = List.of(ADAS);
     private long ms = 100;
 
     private static byte[] text(String text) {
@@ -62,7 +62,7 @@ class AllowedTest {
 
     private List<ErrorCode> ada(Op op, long stampMsMax, long nowMs) {
         Submission submission = new Submission(1, Level.PERSISTED, done -> {});
-        Apply taken = new Apply(List.of(op), stampMsMax, new Allowed(ADAS, nowMs), submission);
+        Apply taken = new Apply(List.of(op), stampMsMax, new Allowed(rows, nowMs), submission);
         Apply apply =
                 Submit.of(1, taken, TestInbox.<Submit.Result>create().getRef()).toApply(Peers.NONE, new AtomicLong());
         Admission.Decision decision = state.admission(Limits.defaults(), false).decide(List.of(apply));
@@ -102,6 +102,39 @@ class AllowedTest {
         assertEquals(FORBIDDEN, ada("tasks", "k", CounterCell.share(Stamp.of(ms++, 0, "w"), 1, 0)));
         ada("tasks", "k", taskOf("ada"));
         assertEquals(FORBIDDEN, ada("tasks", "k", update("owner", "bob")), "nor give one away");
+    }
+
+    /** A reader that lacks the entry is shown the change by itself, and a sibling that lacks her last one may make a value of it. */
+    @Test
+    void shouldMakeNoneOfAnotherUnderALaterWriteOfItsOwn() {
+        ada("tasks", "k", taskOf("ada"));
+        FieldsCell nobodys = FieldsCell.set(Stamp.of(ms++, 0, "w"), Life.FOREVER, new String[] {"text"}, text("x"));
+        FieldsCell bobs = taskOf("bob");
+        FieldsCell given = update("owner", "bob").merge(update("text", "forged"));
+        FieldsCell late = taskOf("ada");
+        assertEquals(TAKEN, ada("tasks", "k", update("owner", "ada")));
+
+        assertEquals(FORBIDDEN, ada("tasks", "k", nobodys));
+        assertEquals(FORBIDDEN, ada("tasks", "k", bobs));
+        assertEquals(FORBIDDEN, ada("tasks", "k", given));
+        assertEquals(TAKEN, ada("tasks", "k", late));
+    }
+
+    @Test
+    void shouldMoveAnEntryBetweenItsOwnSelectionsThoughALaterWriteHasDoneSo() {
+        rows = List.of(ADAS, Selection.of("tasks?{\"owner\":\"her team\"}").orElseThrow());
+        ada("tasks", "k", taskOf("ada"));
+        FieldsCell late = update("owner", "her team").merge(update("text", "Buy milk"));
+        assertEquals(TAKEN, ada("tasks", "k", update("owner", "ada")));
+        assertEquals(TAKEN, ada("tasks", "k", late));
+    }
+
+    @Test
+    void shouldTouchEntriesOfItsOwn() {
+        Stamp stamp = Stamp.of(ms, 0, "w");
+        ada("tasks", "k", FieldsCell.set(stamp, Life.of(0, 60_000, ms), new String[] {"owner"}, text("ada")));
+        FieldsCell touch = FieldsCell.set(stamp, Life.of(0, 60_000, ms + 5), new String[0], new byte[0]);
+        assertEquals(TAKEN, adaAt(ms + 5, touch));
     }
 
     /** They would be part of what somebody else makes there. */
