@@ -188,6 +188,29 @@ public final class FieldsCell implements Cell {
         return Optional.empty();
     }
 
+    /** Whether each of its fields holds what that of another object does, or is removed in both; whatever else that one has. */
+    public boolean hasValuesOf(Cell other) {
+        if (!(other instanceof FieldsCell that)) {
+            return false;
+        }
+        int field = 0;
+        int from = 0;
+        int thatFrom = 0;
+        for (int i = 0; i < that.names.length && field < names.length; i++) {
+            int thatTo = CborItems.end(that.values, thatFrom);
+            if (names[field].equals(that.names[i])) {
+                int to = CborItems.end(values, from);
+                if (!Arrays.equals(values, from, to, that.values, thatFrom, thatTo)) {
+                    return false;
+                }
+                field++;
+                from = to;
+            }
+            thatFrom = thatTo;
+        }
+        return field == names.length;
+    }
+
     @Override
     public FieldsCell merge(Cell other) {
         if (!(other instanceof FieldsCell that)) {

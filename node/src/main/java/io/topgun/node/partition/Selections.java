@@ -75,7 +75,7 @@ public final class Selections {
             Optional<ByteBuffer> is = holds.flatMap(all -> all.of(fields));
             boolean isSame = is.equals(was);
             is.map(names::get).ifPresent(name -> {
-                Cell cell = isSame ? news(change.cell(), before.orElseThrow()) : after.orElseThrow();
+                Cell cell = isSame ? news(change.cell(), before.orElseThrow(), after.orElseThrow()) : after.orElseThrow();
                 told.accept(new Entry(name, change.key(), cell));
             });
             if (!isSame) {
@@ -88,8 +88,10 @@ public final class Selections {
         });
     }
 
-    /** A sibling's whole object may have what was written over since, as when the entry was another's. */
-    private static Cell news(Cell change, Cell before) {
-        return change instanceof FieldsCell object && object.hasBase() ? Kinds.merge(before, change) : change;
+    /** A sibling's whole object, or an update that comes late, may have what was written over since, as when the entry was another's. */
+    private static Cell news(Cell change, Cell before, Cell after) {
+        return change instanceof FieldsCell object && (object.hasBase() || !object.hasValuesOf(after))
+                ? Kinds.merge(before, change)
+                : change;
     }
 }
