@@ -269,6 +269,7 @@ final class Node {
             LOG.info("Unless the cluster has begun, it does once {} nodes have joined", initialSize);
         }
         vacancies.begin(NodeClock.awakeMs());
+        readiness.doWithFewerAfter(Readiness.PATIENCE_MS);
         startReplicas(settings, peers, hub);
         membership.join(settings.cluster(), seeds, directory, stored.isEmpty());
         new Leaving(directory, membership, readiness, locks)

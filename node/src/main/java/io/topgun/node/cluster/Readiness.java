@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /** Whether a node has come far enough to serve, and others far enough to do without it. */
 public final class Readiness {
+    /** For replicas beyond the second: longer than the usual grace and the placing behind it. */
+    public static final long PATIENCE_MS = 60_000;
+
     /** Replicas that a partition should have elsewhere before one goes. */
     private static final int REMAINING = 2;
 
@@ -30,7 +33,7 @@ public final class Readiness {
     private final Directory directory;
     private final int replicas;
     private final Supplier<Awaited> awaited;
-    private final CompletionStage<Void> whenSettled;
+    private final CompletableFuture<Void> whenSettled;
 
     /** Whether this node leaves a cluster that goes on; one that is cut off sees none any more in the end. */
     private volatile boolean othersStay;
@@ -45,7 +48,7 @@ public final class Readiness {
         this.directory = directory;
         this.replicas = replicas;
         this.awaited = awaited;
-        this.whenSettled = when(this::isSettled);
+        this.whenSettled = when(view -> isSettled(view, replicas));
     }
 
     private CompletableFuture<Void> when(Predicate<ClusterView> what) {
@@ -63,20 +66,31 @@ public final class Readiness {
         return whenSettled;
     }
 
+    /**
+     * Has two replicas of each partition do, from some time after there first are as many, once this node has read all that its disk has. The
+     * place of another one may be kept for a node that is away, for a grace of hours, and who starts meanwhile cannot know of that.
+     */
+    public void doWithFewerAfter(long patienceMs) {
+        Predicate<ClusterView> hasFewer =
+                view -> view.own(ReplicaState.STORED::equals) == 0 && isSettled(view, Math.min(REMAINING, replicas));
+        Executor later = CompletableFuture.delayedExecutor(patienceMs, TimeUnit.MILLISECONDS);
+        var unused = when(hasFewer).thenComposeAsync(first -> when(hasFewer), later).thenAccept(whenSettled::complete);
+    }
+
     /** Who joins hears of the others before it is a member, and of its own last run as if that still answered. */
-    private boolean isSettled(ClusterView view) {
+    private boolean isSettled(ClusterView view, int wanted) {
         if (!view.isComplete() || whyNotServing(view).isPresent()) {
             return false;
         }
         Room room = Room.of(view);
-        return ClusterView.partitions(partition -> lacksReplica(view, room, partition)) == 0;
+        return ClusterView.partitions(partition -> lacksReplica(view, room, partition, wanted)) == 0;
     }
 
     /**
      * A node that leaves, and stays if its store has failed, runs what it has and is given nothing; so one without memory, and another one
      * whose disk hangs. Others keep their slots though their replicas cannot start, and none is placed instead: that is their trouble.
      */
-    private boolean lacksReplica(ClusterView view, Room room, int partition) {
+    private boolean lacksReplica(ClusterView view, Room room, int partition, int wanted) {
         int running = 0;
         int hosts = 0;
         for (NodeInfo node : view.nodes()) {
@@ -87,7 +101,7 @@ public final class Readiness {
             running += runs ? 1 : 0;
             hosts += runs || (!node.isLeaving() && !isStuck && room.isFor(node, partition)) ? 1 : 0;
         }
-        return running < Math.min(replicas, hosts);
+        return running < Math.min(wanted, hosts);
     }
 
     /**

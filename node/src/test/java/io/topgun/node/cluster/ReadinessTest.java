@@ -107,6 +107,22 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldNotWaitOutTheGraceOfANodeThatIsAway() throws Exception {
+        Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
+        CompletableFuture<Void> settled = readiness.whenSettled().toCompletableFuture();
+        NodeInfo second = node(2, false, all(ReplicaState.LIVE));
+        NodeInfo third = node(3, false, all(ReplicaState.LIVE));
+        readiness.doWithFewerAfter(0);
+
+        nodes.set(node(1, false, Replicas.NONE), second, node(3, false, Replicas.NONE));
+        nodes.set(node(1, false, Replicas.NONE.with(7, ReplicaState.STORED)), second, third);
+        assertThrows(TimeoutException.class, () -> settled.get(100, TimeUnit.MILLISECONDS));
+
+        nodes.set(node(1, false, Replicas.NONE.with(7, ReplicaState.LIVE)), second, third);
+        settled.get(LONG_MS, TimeUnit.MILLISECONDS);
+    }
+
+    @Test
     void shouldNotWaitForReplicasOnADiskThatHangs() {
         Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
         NodeInfo own = node(1, false, all(ReplicaState.LIVE));
