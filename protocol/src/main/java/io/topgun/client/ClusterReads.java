@@ -6,16 +6,12 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,8 +33,7 @@ final class ClusterReads {
     private final Executor application;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int asking;
-    /** When nodes last did not answer in time. They are asked last for a while: else each read that waits would wait for them again. */
-    private final Map<URI, Long> silentNanos = new ConcurrentHashMap<>();
+    private final SilentNodes silent = new SilentNodes();
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first; {@code application} runs what may wait for a token. */
     ClusterReads(Supplier<List<URI>> nodes, Optional<Supplier<String>> token, Executor application) {
@@ -72,17 +67,9 @@ final class ClusterReads {
     private CompletableFuture<List<Entry>> askAll(String resource, long leftMs, Supplier<Throwable> ifLate) {
         return leftMs <= 0
                 ? CompletableFuture.failedFuture(ifLate.get())
-                : CompletableFuture.supplyAsync(this::inOrder, application)
+                : CompletableFuture.supplyAsync(() -> silent.last(nodes.get()).iterator(), application)
                         .thenComposeAsync(all -> ask(all, resource), application)
                         .orTimeout(leftMs + ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS);
-    }
-
-    private Iterator<URI> inOrder() {
-        silentNanos.values().removeIf(sinceNanos -> leftMs(sinceNanos) <= 0);
-        Set<URI> silent = Set.copyOf(silentNanos.keySet());
-        return nodes.get().stream()
-                .sorted(Comparator.comparing(silent::contains))
-                .iterator();
     }
 
     private static long leftMs(long startNanos) {
@@ -117,9 +104,9 @@ final class ClusterReads {
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
                 .whenComplete((answer, failure) -> {
                     if (failure instanceof TimeoutException) {
-                        silentNanos.put(node, System.nanoTime());
+                        silent.add(node);
                     } else if (failure == null) {
-                        silentNanos.remove(node);
+                        silent.remove(node);
                     }
                 })
                 .thenApply(ClusterReads::entry)

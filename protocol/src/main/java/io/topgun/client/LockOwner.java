@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One who wants a lock, has it, and releases it: asks a node, and the next one if that does not know. For one thread at a time. */
 final class LockOwner {
@@ -26,6 +27,7 @@ final class LockOwner {
     private static final long TOKEN_WITHIN_MS = 500;
 
     private final Supplier<List<URI>> nodes;
+    private final SilentNodes silent;
     private final Optional<Supplier<String>> tokens;
     private final String resource;
     private final long leaseMs;
@@ -33,6 +35,9 @@ final class LockOwner {
     private final Set<URI> asked = new HashSet<>();
 
     private URI node;
+    /** The last that has told it that it holds the lock. */
+    private @Nullable URI grantor;
+
     private volatile Optional<String> token = Optional.empty();
     private CompletableFuture<?> fetching = CompletableFuture.completedFuture(null);
     /** Since the last answer. */
@@ -45,18 +50,28 @@ final class LockOwner {
     private int claims;
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first. */
-    LockOwner(String lock, Supplier<List<URI>> nodes, Optional<Supplier<String>> tokens, long leaseMs) {
+    LockOwner(
+            String lock,
+            Supplier<List<URI>> nodes,
+            SilentNodes silent,
+            Optional<Supplier<String>> tokens,
+            long leaseMs) {
         this.nodes = nodes;
+        this.silent = silent;
         this.tokens = tokens;
         this.leaseMs = leaseMs;
         this.resource = "locks/" + NodeHttp.encoded(lock) + "?owner=" + UUID.randomUUID();
-        this.node = next();
+        // Only at first: a balancer that was silent once must not come behind all addresses that cannot be reached.
+        this.node = next(silent.last(nodes.get()));
     }
 
     /** Of those that there are now: a lock may be held while all nodes are replaced. */
-    private URI next() {
-        List<URI> all = nodes.get();
+    private URI next(List<URI> all) {
         nodeCount = all.size();
+        if (failures % TRIES == 0 && grantor != null && all.contains(grantor)) {
+            return grantor; // it may be the only one that can be reached, and the lease over before all others are
+            // waited for
+        }
         if (asked.containsAll(all)) {
             asked.clear();
         }
@@ -110,8 +125,9 @@ final class LockOwner {
         if (answer.kind() == Kind.UNKNOWN
                 || answer.kind() == Kind.REFUSED) { // others may have other settings for a while
             failures++;
-            node = next();
+            node = next(nodes.get());
         } else {
+            grantor = answer.kind() == Kind.HELD ? node : grantor;
             failures = 0;
             closedPorts = 0;
         }
@@ -135,12 +151,14 @@ final class LockOwner {
         try {
             long leftMs = withinMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             NodeHttp.Answer arrived = response.get(leftMs, TimeUnit.MILLISECONDS);
+            silent.remove(node);
             return LockAnswer.of(arrived.status(), arrived.text());
         } catch (ExecutionException e) {
             closedPorts += e.getCause() instanceof ConnectException ? 1 : 0;
             return LockAnswer.unknown(node.getAuthority() + ": " + e.getCause());
         } catch (TimeoutException e) {
             response.completeExceptionally(e); // so that the next request takes a new connection
+            silent.add(node);
             return LockAnswer.unknown(node.getAuthority() + " has not answered within " + withinMs + " ms");
         } finally {
             response.cancel(true);

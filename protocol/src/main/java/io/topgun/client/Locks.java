@@ -20,6 +20,7 @@ final class Locks implements AutoCloseable {
     private final Executor application;
     private final long leaseMs;
     private final Set<FencedLock.Hold> holds = ConcurrentHashMap.newKeySet();
+    private final SilentNodes silent = new SilentNodes();
     private volatile boolean closed;
 
     /** {@code nodes} gives their addresses of {@code /sync}, the best first; {@code application} runs what that has hung on a future. */
@@ -55,7 +56,7 @@ final class Locks implements AutoCloseable {
     }
 
     LockOwner owner(String lock) {
-        return new LockOwner(lock, nodes, token, leaseMs);
+        return new LockOwner(lock, nodes, silent, token, leaseMs);
     }
 
     void add(FencedLock.Hold hold) {

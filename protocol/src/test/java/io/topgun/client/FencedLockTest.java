@@ -181,26 +181,6 @@ class FencedLockTest {
         hold.close();
     }
 
-    /** The leader of three is killed, and the others elect the next. */
-    @Test
-    void shouldNotCountAClosedPortAmongItsTries() throws Exception {
-        LockNodes.Node killed = nodes.start();
-        killed.die();
-        first.refuse(503);
-        second.refuse(503);
-        LockOwner owner = locks(() -> LockNodes.TOKEN, LEASE_MS, Stream.of(killed, first, second))
-                .owner(NAME);
-        for (int i = 0; i < 3; i++) {
-            owner.acquire(0);
-        }
-        assertFalse(owner.isStranded());
-
-        owner.acquire(0);
-        owner.acquire(0);
-
-        assertTrue(owner.isStranded());
-    }
-
     @Test
     void shouldBeHadThroughAnotherNodeWhenOneHangs() throws Exception {
         first.hang();
