@@ -7,7 +7,6 @@ import io.topgun.crdt.Murmur3;
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
-import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.partition.Clash;
@@ -37,7 +36,7 @@ import org.apache.pekko.Done;
  *
  * <p>Such a write is in the journals of two replicas, one of which may be gone since. So all that may have it have to answer, and a node that
  * has not heard of all others yet, or knows of a disk whose replica does not run yet, or of no live one, cannot tell. A node whose disk
- * hangs is the one that is gone, unless another has gone or was restarted since.
+ * hangs, or has failed and cannot be read, is the one that is gone, unless another store has gone since.
  */
 public final class EntryReads {
     private static final int DEPTH = 3;
@@ -49,8 +48,8 @@ public final class EntryReads {
     private final Answers answers;
     private final Duration patience;
     private final LongSupplier frontierMs;
-    /** All that there have been since no disk hung; none before that was seen. */
-    private volatile Set<NodeId> members = Set.of();
+    /** The ids of all that there have been since all disks were sound; none before that was seen. */
+    private volatile Set<Long> stores = Set.of();
 
     /**
      * Reads.
@@ -68,17 +67,17 @@ public final class EntryReads {
     }
 
     private void seen(ClusterView view) {
-        if (view.isComplete() && view.nodes().stream().noneMatch(NodeInfo::hangs)) {
-            members = members(view);
-        } else if (!members.isEmpty()) {
-            Set<NodeId> all = new HashSet<>(members);
-            all.addAll(members(view));
-            members = all;
+        if (view.isComplete() && view.nodes().stream().noneMatch(node -> node.hangs() || node.hasFailed())) {
+            stores = stores(view);
+        } else if (!stores.isEmpty()) {
+            Set<Long> all = new HashSet<>(stores);
+            all.addAll(stores(view));
+            stores = all;
         }
     }
 
-    private static Set<NodeId> members(ClusterView view) {
-        return view.nodes().stream().map(NodeInfo::id).collect(Collectors.toSet());
+    private static Set<Long> stores(ClusterView view) {
+        return view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
     }
 
     /** The entry as its replicas have it together, which is none or one; empty if that cannot be told now. */
@@ -89,7 +88,7 @@ public final class EntryReads {
                 .filter(node -> node.replicas().of(partition).isRunning()
                         || node.replicas().of(partition) == ReplicaState.STORED)
                 .toList();
-        List<NodeInfo> asked = withoutOneThatHangs(having, partition, view);
+        List<NodeInfo> asked = withoutOneBadDisk(having, partition, view);
         boolean canAnswer = asked.stream()
                 .allMatch(node ->
                         node.isReachable() && node.replicas().of(partition).isRunning());
@@ -118,14 +117,18 @@ public final class EntryReads {
                 });
     }
 
-    /** Its replica may run, or have failed as the journal did not answer in time. */
-    private List<NodeInfo> withoutOneThatHangs(List<NodeInfo> having, int partition, ClusterView view) {
-        List<NodeInfo> sound = having.stream().filter(node -> !node.hangs()).toList();
+    /** On one that hangs a replica may run, or have failed as the journal did not answer in time. */
+    private List<NodeInfo> withoutOneBadDisk(List<NodeInfo> having, int partition, ClusterView view) {
+        List<NodeInfo> sound = having.stream()
+                .filter(node -> !node.hangs())
+                .filter(node ->
+                        !node.hasFailed() || node.replicas().of(partition).isRunning())
+                .toList();
         boolean areEnough = sound.size() == having.size() - 1
                 && sound.size() >= 2
                 && sound.stream().allMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE)
-                && !members.isEmpty()
-                && members(view).containsAll(members);
+                && !stores.isEmpty()
+                && stores(view).containsAll(stores);
         return areEnough ? sound : having;
     }
 

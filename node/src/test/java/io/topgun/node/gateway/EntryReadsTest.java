@@ -42,6 +42,8 @@ class EntryReadsTest {
     /** As many as a node that runs for weeks has answered: its numbers begin again. */
     private static final int READ_BEFORE = Integer.MAX_VALUE;
 
+    private static final String FAILED = "Input/output error";
+
     private static int answers;
 
     /** @param has nothing if it does not answer */
@@ -52,6 +54,10 @@ class EntryReadsTest {
 
         static Node hanging() {
             return new Node(ReplicaState.LIVE, true, Optional.empty(), NodeInfo.HANGS);
+        }
+
+        static Node unreadable() {
+            return new Node(ReplicaState.STORED, true, Optional.empty(), FAILED);
         }
 
         static Node live(Entry has) {
@@ -96,10 +102,22 @@ class EntryReadsTest {
             Node node = nodes[i];
             NodeId id = new NodeId("n" + i, i);
             Replicas replicas = Replicas.NONE.with(Partitions.of("k"), node.state());
-            before.add(new NodeInfo(id, i, 1, "", true, false, replicas));
+            // In an earlier run: a restart on the same disk loses nothing.
+            before.add(new NodeInfo(new NodeId("n" + i, i == 0 ? 0 : -i), i, 1, "", true, false, replicas));
+            long failedMs = node.fault().equals(FAILED) ? 1 : 0;
             if (!node.equals(Node.lost())) {
                 infos.add(new NodeInfo(
-                        id, i, 1, "", node.isReachable(), false, false, Memory.UNKNOWN, node.fault(), 0, replicas));
+                        id,
+                        i,
+                        1,
+                        "",
+                        node.isReachable(),
+                        false,
+                        false,
+                        Memory.UNKNOWN,
+                        node.fault(),
+                        failedMs,
+                        replicas));
             }
         }
         Iterator<List<NodeInfo>> views = List.of(before, infos).iterator();
@@ -181,6 +199,16 @@ class EntryReadsTest {
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.live(OLD), Node.lost()));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.returning(OLD)));
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.hanging(), Node.hanging()));
+    }
+
+    @Test
+    void shouldDoWithoutAStoreThatHasFailedAndCannotBeReadWhereNobodyElseIsMissing() throws Exception {
+        assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.unreadable(), Node.live(LAST)));
+        Node readable = new Node(ReplicaState.RETURNING, true, Optional.of(LAST), FAILED);
+        assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), readable, Node.live(OLD)));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable()));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.lost()));
+        assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.hanging()));
     }
 
     /** What it has with one other may have waited for minutes to reach the third. */
