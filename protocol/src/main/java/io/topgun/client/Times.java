@@ -4,6 +4,7 @@ import static com.fasterxml.jackson.annotation.JsonFormat.Feature.READ_DATE_TIME
 import static com.fasterxml.jackson.annotation.JsonFormat.Feature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -19,6 +20,7 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.DateTimeSerializerBase;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -33,11 +35,20 @@ import org.jspecify.annotations.Nullable;
  * double keeps, and takes the milliseconds of a browser for seconds.
  */
 final class Times {
+    /** From which on the unit of a number can be set for a type. */
+    private static final int JACKSON_MINOR_MIN = 16;
+
     private static final List<Class<?>> POINTS = List.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class);
 
     private Times() {}
 
+    /** Has a mapper read and write so; throws {@link IllegalStateException} where the application has brought a Jackson that cannot. */
     static void fit(ObjectMapper mapper) {
+        Version version = new JavaTimeModule().version();
+        if (version.getMinorVersion() < JACKSON_MINOR_MIN) {
+            throw new IllegalStateException("The client needs jackson-datatype-jsr310 2." + JACKSON_MINOR_MIN
+                    + " or newer, not " + version + ", which takes the milliseconds of a browser for seconds");
+        }
         boolean writesSeconds = mapper.isEnabled(SerializationFeature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS);
         if (writesSeconds) {
             writeTexts(mapper);
