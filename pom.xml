@@ -274,6 +274,12 @@
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms768m</arg>
+              <!-- JAVA_TOOL_OPTIONS may name another collector or a smaller heap, and the JVM would not start. -->
+              <arg>-J-XX:-UseG1GC</arg>
+              <arg>-J-XX:-UseParallelGC</arg>
+              <arg>-J-XX:-UseZGC</arg>
+              <arg>-J-XX:-UseShenandoahGC</arg>
+              <arg>-J-Xmx2g</arg>
             </compilerArgs>
           </configuration>
         </plugin>
