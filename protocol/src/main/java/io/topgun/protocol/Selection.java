@@ -142,7 +142,8 @@ public record Selection(String name, String map, List<String> fields, ByteBuffer
         if (change.isPresent()) {
             return has(change);
         }
-        List<String> written = Arrays.stream(change.names()).filter(fields::contains).toList();
+        List<String> written =
+                Arrays.stream(change.names()).filter(fields::contains).toList();
         return written.isEmpty()
                 || HeldFields.of(change.names(), change.values()).of(written).equals(wanted().of(written));
     }

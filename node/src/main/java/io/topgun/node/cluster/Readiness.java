@@ -74,7 +74,8 @@ public final class Readiness {
         Predicate<ClusterView> hasFewer =
                 view -> view.own(ReplicaState.STORED::equals) == 0 && isSettled(view, Math.min(REMAINING, replicas));
         Executor later = CompletableFuture.delayedExecutor(patienceMs, TimeUnit.MILLISECONDS);
-        var unused = when(hasFewer).thenComposeAsync(first -> when(hasFewer), later).thenAccept(whenSettled::complete);
+        var unused =
+                when(hasFewer).thenComposeAsync(first -> when(hasFewer), later).thenAccept(whenSettled::complete);
     }
 
     /** Who joins hears of the others before it is a member, and of its own last run as if that still answered. */

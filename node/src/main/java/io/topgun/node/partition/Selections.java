@@ -75,7 +75,8 @@ public final class Selections {
             Optional<ByteBuffer> is = holds.flatMap(all -> all.of(fields));
             boolean isSame = is.equals(was);
             is.map(names::get).ifPresent(name -> {
-                Cell cell = isSame ? news(change.cell(), before.orElseThrow(), after.orElseThrow()) : after.orElseThrow();
+                Cell cell =
+                        isSame ? news(change.cell(), before.orElseThrow(), after.orElseThrow()) : after.orElseThrow();
                 told.accept(new Entry(name, change.key(), cell));
             });
             if (!isSame) {

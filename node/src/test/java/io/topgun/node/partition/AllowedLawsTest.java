@@ -6,12 +6,12 @@ import io.topgun.crdt.CborItems;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
-import io.topgun.protocol.ObjectValues;
 import io.topgun.crdt.Stamp;
 import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Selection;
 import java.util.ArrayList;
@@ -26,7 +26,8 @@ import net.jqwik.api.Provide;
 /** Ada may write her own entries only, and sends whatever cells she likes to three replicas, which hear of each other in any order. */
 class AllowedLawsTest {
     private static final long NOW_MS = 100;
-    private static final Selection ADAS = Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow();
+    private static final Selection ADAS =
+            Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow();
 
     /** An operation at a replica, and then one of the changes so far at one. */
     record Step(Cell delta, int at, int change, int shippedTo) {}
@@ -44,7 +45,9 @@ class AllowedLawsTest {
         Arbitrary<FieldsCell> sets = Combinators.combine(stamps, names, values)
                 .as((stamp, name, value) -> FieldsCell.set(stamp, Life.FOREVER, name, value));
         Arbitrary<FieldsCell> plain = Arbitraries.oneOf(
-                sets, Combinators.combine(stamps, names, orNone).as(FieldsCell::update), stamps.map(FieldsCell::delete));
+                sets,
+                Combinators.combine(stamps, names, orNone).as(FieldsCell::update),
+                stamps.map(FieldsCell::delete));
         Arbitrary<Cell> deltas = Arbitraries.oneOf(
                 plain, Combinators.combine(plain, plain).as(FieldsCell::merge), sets.map(ObjectValues::toValue));
         Arbitrary<Integer> replicas = Arbitraries.integers().between(0, 2);
@@ -76,7 +79,8 @@ class AllowedLawsTest {
     }
 
     private static List<Entry> ship(PartitionState replica, Entry change) {
-        return applied(replica, admission(replica).arrive(List.of(change), false).effects());
+        return applied(
+                replica, admission(replica).arrive(List.of(change), false).effects());
     }
 
     private static Admission admission(PartitionState replica) {

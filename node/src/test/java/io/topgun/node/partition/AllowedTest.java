@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that may write only the entries of a map that are its own. */
 class AllowedTest {
-    private static final Selection ADAS = Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow();
+    private static final Selection ADAS =
+            Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow();
 
     private final PartitionState state = Histories.state();
     private List<Selection> rows = List.of(ADAS);

@@ -22,7 +22,9 @@ class SelectionsTest {
 
     private static FieldsCell update(long ms, String field, String text) {
         return FieldsCell.update(
-                Stamp.of(ms, 0, "w"), new String[] {field}, new CborWriter().text(text).toByteArray());
+                Stamp.of(ms, 0, "w"),
+                new String[] {field},
+                new CborWriter().text(text).toByteArray());
     }
 
     private static List<Cell> told(FieldsCell change) {
