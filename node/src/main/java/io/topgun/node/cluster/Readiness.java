@@ -61,21 +61,38 @@ public final class Readiness {
         return when;
     }
 
-    /** Completes once this node is a member, every partition has its replicas and those of this node are live. */
+    /** Completes once this node is a member, every partition has its replicas, or {@linkplain #doWithFewerAfter two}, and those of this node are live. */
     public CompletionStage<Void> whenSettled() {
         return whenSettled;
     }
 
     /**
-     * Has two replicas of each partition do, from some time after there first are as many, once this node has read all that its disk has. The
-     * place of another one may be kept for a node that is away, for a grace of hours, and who starts meanwhile cannot know of that.
+     * Has two replicas of each partition do once this node has been given no more for a time. The place of another one may be kept for a
+     * node that is away, for a grace of hours, and who starts meanwhile cannot know of that.
      */
     public void doWithFewerAfter(long patienceMs) {
-        Predicate<ClusterView> hasFewer =
-                view -> view.own(ReplicaState.STORED::equals) == 0 && isSettled(view, Math.min(REMAINING, replicas));
-        Executor later = CompletableFuture.delayedExecutor(patienceMs, TimeUnit.MILLISECONDS);
-        var unused =
-                when(hasFewer).thenComposeAsync(first -> when(hasFewer), later).thenAccept(whenSettled::complete);
+        var unused = when(this::isSettledWithFewer).thenRun(() -> {
+            Replicas before = directory.view().own().replicas();
+            CompletableFuture.delayedExecutor(patienceMs, TimeUnit.MILLISECONDS).execute(() -> {
+                ClusterView now = directory.view();
+                if (isSettledWithFewer(now) && now.own().replicas().equals(before)) {
+                    whenSettled.complete(null);
+                } else if (!isSettledOnce()) {
+                    doWithFewerAfter(patienceMs);
+                }
+            });
+        });
+    }
+
+    private boolean isSettledWithFewer(ClusterView view) {
+        return ClusterView.partitions(partition -> isToBeRead(view.own(), partition)) == 0
+                && isSettled(view, Math.min(REMAINING, replicas));
+    }
+
+    /** What was handed over is told so until it has been read again. */
+    private boolean isToBeRead(NodeInfo node, int partition) {
+        ReplicaState state = node.replicas().of(partition);
+        return state == ReplicaState.STORED || (!state.isRunning() && directory.slot(node, partition) >= 0);
     }
 
     /** Who joins hears of the others before it is a member, and of its own last run as if that still answered. */

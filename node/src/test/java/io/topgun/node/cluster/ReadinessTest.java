@@ -123,6 +123,19 @@ class ReadinessTest {
     }
 
     @Test
+    void shouldNotDoWithFewerReplicasWhileItReadsThoseThatItHadHandedOver() {
+        Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
+        CompletableFuture<Void> settled = readiness.whenSettled().toCompletableFuture();
+        Replicas live = all(ReplicaState.LIVE);
+        nodes.withSlots.add(id(1));
+        nodes.set(node(1, false, all(ReplicaState.HANDED_OVER)), node(2, false, live), node(3, false, live));
+
+        readiness.doWithFewerAfter(0);
+
+        assertThrows(TimeoutException.class, () -> settled.get(100, TimeUnit.MILLISECONDS));
+    }
+
+    @Test
     void shouldNotWaitForReplicasOnADiskThatHangs() {
         Readiness readiness = new Readiness(nodes, 2, () -> Awaited.NOBODY);
         NodeInfo own = node(1, false, all(ReplicaState.LIVE));
