@@ -68,14 +68,13 @@ final class LockOwner {
     /** Of those that there are now: a lock may be held while all nodes are replaced. */
     private URI next(List<URI> all) {
         nodeCount = all.size();
-        if (failures % TRIES == 0 && grantor != null && all.contains(grantor)) {
-            return grantor; // it may be the only one that can be reached, and the lease over before all others are
-            // waited for
-        }
         if (asked.containsAll(all)) {
             asked.clear();
         }
-        URI next = all.stream().filter(one -> !asked.contains(one)).findFirst().orElseThrow();
+        // It may be the only one that can be reached, and the lease over before all others have been waited for.
+        URI next = failures % TRIES == 0 && grantor != null && all.contains(grantor)
+                ? grantor
+                : all.stream().filter(one -> !asked.contains(one)).findFirst().orElseThrow();
         asked.add(next);
         return next;
     }

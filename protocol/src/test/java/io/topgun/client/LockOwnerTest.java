@@ -26,7 +26,11 @@ class LockOwnerTest {
     private final List<URI> uris = Stream.concat(Stream.of(first), others.stream())
             .map(node -> Addresses.sync(node.address()))
             .toList();
-    private final Locks locks = new Locks(() -> uris, Optional.of(() -> LockNodes.TOKEN), Runnable::run, 60_000);
+    private final Locks locks = locks(uris);
+
+    private static Locks locks(List<URI> known) {
+        return new Locks(() -> known, Optional.of(() -> LockNodes.TOKEN), Runnable::run, 60_000);
+    }
 
     @AfterEach
     void close() {
@@ -58,6 +62,21 @@ class LockOwnerTest {
         before.renew(fence, SOON_MS);
 
         assertEquals(Kind.HELD, locks.owner("b").acquire(5_000).kind());
+    }
+
+    /** It was the leader of three and has lost its power, and the others take long to elect. */
+    @Test
+    void shouldNotAskTwiceInARowWhereItGotTheLock() throws Exception {
+        LockOwner owner = locks(uris.subList(0, 3)).owner("a");
+        long fence = owner.acquire(5_000).fence();
+        first.hang();
+        others.forEach(node -> node.refuse(503));
+        for (int i = 0; i < 4; i++) {
+            owner.renew(fence, SOON_MS);
+        }
+        others.forEach(LockNodes.Node::recover);
+
+        assertEquals(Kind.HELD, owner.renew(fence, 2_000).kind());
     }
 
     /** The first is a balancer, and the addresses that the nodes tell cannot be reached. */
