@@ -188,8 +188,8 @@ public final class FieldsCell implements Cell {
         return Optional.empty();
     }
 
-    /** Whether each of its fields holds what that of another object does, or is removed in both; whatever else that one has. */
-    public boolean hasValuesOf(Cell other) {
+    /** Whether another object has each of its fields with the same value, or as removed too; whatever the stamps are. */
+    public boolean isContainedIn(Cell other) {
         if (!(other instanceof FieldsCell that)) {
             return false;
         }

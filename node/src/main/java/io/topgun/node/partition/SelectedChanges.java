@@ -26,7 +26,7 @@ final class SelectedChanges {
     private final Map<Long, Told> untold = new HashMap<>();
 
     /** What one event changes in selections; of more than there is room for only their names. */
-    private static final class Told {
+    private static final class Told implements Selections.Readers {
         private final Set<String> names = new HashSet<>();
         private final List<Entry> entries = new ArrayList<>();
         private long roomBytes;
@@ -35,12 +35,18 @@ final class SelectedChanges {
             roomBytes = BYTES_MAX + TIMES_MAX * event.block().length;
         }
 
-        void add(Entry entry) {
+        @Override
+        public void tell(Entry entry) {
             names.add(entry.map());
             if (roomBytes >= 0) {
                 roomBytes -= entry.map().length() + Bounds.wholeBytes(entry.key(), entry.cell());
                 entries.add(entry);
             }
+        }
+
+        @Override
+        public void readAgain() {
+            roomBytes = -1;
         }
 
         /**
@@ -78,7 +84,7 @@ final class SelectedChanges {
         Told told = new Told(event);
         for (int i = 0; i < read.size(); i++) {
             Entry change = read.get(i);
-            selections.tell(change, before.get(i), state.cell(change.map(), change.key()), told::add);
+            selections.tell(change, before.get(i), state.cell(change.map(), change.key()), told);
         }
         if (!told.names.isEmpty()) {
             untold.put(state.seq(), told);

@@ -22,6 +22,14 @@ public final class Selections {
     /** Their names by map, compared fields and values. */
     private final Map<String, Map<List<String>, Map<ByteBuffer, String>>> byMap = new ConcurrentHashMap<>();
 
+    /** Those who read selections. */
+    interface Readers {
+        void tell(Entry entry);
+
+        /** What they are told does not show them all that has changed. */
+        void readAgain();
+    }
+
     /** No selections. */
     public Selections() {}
 
@@ -67,7 +75,7 @@ public final class Selections {
      * @param before the entry as it was, if it was there
      * @param after as it is now
      */
-    void tell(Entry change, Optional<Cell> before, Optional<Cell> after, Consumer<Entry> told) {
+    void tell(Entry change, Optional<Cell> before, Optional<Cell> after, Readers readers) {
         Optional<HeldFields> held = before.map(HeldFields::of);
         Optional<HeldFields> holds = after.map(HeldFields::of);
         byMap.getOrDefault(change.map(), Map.of()).forEach((fields, names) -> {
@@ -77,13 +85,19 @@ public final class Selections {
             is.map(names::get).ifPresent(name -> {
                 Cell cell =
                         isSame ? news(change.cell(), before.orElseThrow(), after.orElseThrow()) : after.orElseThrow();
-                told.accept(new Entry(name, change.key(), cell));
+                readers.tell(new Entry(name, change.key(), cell));
             });
             if (!isSame) {
                 // Of the merge itself: what the frontier takes at once is news to who has the entry as it was.
                 was.map(names::get).ifPresent(name -> {
                     Cell merged = Kinds.merge(before.orElseThrow(), change.cell());
-                    told.accept(new Entry(name, change.key(), Selection.farewell(merged, fields)));
+                    Cell farewell = Selection.farewell(merged, fields);
+                    readers.tell(new Entry(name, change.key(), farewell));
+                    // As where a stamp was used twice. No later change would take the entry from them, not even its removal.
+                    if (after.isPresent()
+                            && HeldFields.of(Kinds.merge(before.orElseThrow(), farewell)).of(fields).equals(was)) {
+                        readers.readAgain();
+                    }
                 });
             }
         });
@@ -91,7 +105,7 @@ public final class Selections {
 
     /** A sibling's whole object, or an update that comes late, may have what was written over since, as when the entry was another's. */
     private static Cell news(Cell change, Cell before, Cell after) {
-        return change instanceof FieldsCell object && (object.hasBase() || !object.hasValuesOf(after))
+        return change instanceof FieldsCell object && (object.hasBase() || !object.isContainedIn(after))
                 ? Kinds.merge(before, change)
                 : change;
     }

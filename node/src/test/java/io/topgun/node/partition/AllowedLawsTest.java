@@ -22,6 +22,8 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.statistics.Statistics;
+import net.jqwik.api.statistics.StatisticsReport;
 
 /** Ada may write her own entries only, and sends whatever cells she likes to three replicas, which hear of each other in any order. */
 class AllowedLawsTest {
@@ -58,6 +60,7 @@ class AllowedLawsTest {
     }
 
     @Property(tries = 2_000)
+    @StatisticsReport(onFailureOnly = true)
     void allThatAnybodyIsShownIsHers(@ForAll("steps") List<Step> steps) {
         List<PartitionState> replicas = List.of(Histories.state(), Histories.state(), Histories.state());
         List<Entry> changes = new ArrayList<>();
@@ -68,6 +71,8 @@ class AllowedLawsTest {
             }
             replicas.forEach(replica -> replica.cell("tasks", "k").ifPresent(AllowedLawsTest::assertHers));
         }
+        Statistics.collect(changes.size() >= 3);
+        Statistics.coverage(enough -> enough.check(true).percentage(it -> it > 50));
         changes.forEach(change -> assertHers(change.cell())); // to a reader who lacks the entry
     }
 

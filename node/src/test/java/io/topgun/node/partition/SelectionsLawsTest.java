@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
+import io.topgun.crdt.Life;
+import io.topgun.crdt.Stamp;
 import io.topgun.protocol.Entry;
+import io.topgun.protocol.Op;
 import io.topgun.protocol.Selection;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -31,26 +35,10 @@ class SelectionsLawsTest {
         final Selections selections = new Selections();
         final SelectedChanges changes = new SelectedChanges(selections);
         final PartitionState state = Histories.state();
-        final Map<List<Object>, FieldsCell> written = new HashMap<>();
         final List<Client> clients = List.of(new Client(ONE, this), new Client(BOTH, this), new Client(ONE, this));
 
-        /** Of an entry that left nothing is told but the stamp, so it is seen only where no writer uses one twice. */
-        private Histories.Step unique(Histories.Step step) {
-            return step instanceof Histories.Step.Batch batch
-                    ? new Histories.Step.Batch(batch.ops().stream()
-                            .filter(op -> !(op.delta() instanceof FieldsCell cell)
-                                    || written.computeIfAbsent(stampOf(op.key(), cell), none -> cell)
-                                            .equals(cell))
-                            .toList())
-                    : step;
-        }
-
-        private static List<Object> stampOf(String key, FieldsCell cell) {
-            return List.of(key, cell.hasBase() ? cell.base().orElseThrow().stamp() : cell.ownStamp(0));
-        }
-
         void happens(Histories.Step step) {
-            Histories.event(state, unique(step)).ifPresent(event -> {
+            Histories.event(state, step).ifPresent(event -> {
                 changes.apply(state, event);
                 for (Change change : changes.changes(0, state.seq(), List.of(event))) {
                     clients.forEach(client -> client.on(change));
@@ -84,8 +72,12 @@ class SelectionsLawsTest {
                 readers.selections.retain(readers::isRead);
                 return;
             }
-            PartitionState state = readers.state;
             readers.selections.add(List.of(selection.name()));
+            read();
+        }
+
+        private void read() {
+            PartitionState state = readers.state;
             Set<String> names = Set.of(selection.name());
             prune();
             Cursor from = hasPosition ? Cursor.at(seq) : Cursor.START;
@@ -110,6 +102,12 @@ class SelectionsLawsTest {
             if (!isLive
                     || (change instanceof Change.Merged merged && !merged.maps().contains(selection.name()))) {
                 return; // nobody tells him
+            }
+            if (change instanceof Change.Omitted omitted) {
+                if (omitted.maps().contains(selection.name())) {
+                    read();
+                }
+                return;
             }
             change.entries().stream()
                     .filter(entry -> entry.map().equals(selection.name()))
@@ -154,6 +152,21 @@ class SelectionsLawsTest {
         return Arbitraries.frequencyOf(Tuple.of(4, steps), Tuple.of(1, turns))
                 .list()
                 .ofMaxSize(60);
+    }
+
+    /** The greater bytes win, so a removal of the field under that stamp would not: the entry would stay whoever deletes it. */
+    @Example
+    void anEntryLeavesThoughItsWriterUsesAStampTwice() {
+        Stamp stamp = Stamp.of(Histories.EPOCH + 1, 0, "w");
+        String[] names = {"f"};
+        clientsHaveWhatIsSelected(List.of(
+                new Moment(Optional.empty(), 0),
+                writing(FieldsCell.set(stamp, Life.FOREVER, names, new byte[] {1})),
+                writing(FieldsCell.update(stamp, names, new byte[] {2}))));
+    }
+
+    private static Moment writing(Cell delta) {
+        return new Moment(Optional.of(new Histories.Step.Batch(List.of(new Op(0, "a", "k1", delta)))), 0);
     }
 
     @Tag("slow")

@@ -28,11 +28,26 @@ class SelectionsTest {
     }
 
     private static List<Cell> told(FieldsCell change) {
+        return told("m?{\"owner\":\"ada\"}", ADAS, change);
+    }
+
+    /** What the readers of a selection of the map {@code m} are told of an entry that stays in it. */
+    static List<Cell> told(String selection, Cell before, Cell change) {
         Selections selections = new Selections();
-        selections.add(List.of("tasks?{\"owner\":\"ada\"}"));
+        selections.add(List.of(selection));
         List<Cell> told = new ArrayList<>();
-        Entry entry = new Entry("tasks", "k", change);
-        selections.tell(entry, Optional.of(ADAS), Optional.of(ADAS.merge(change)), one -> told.add(one.cell()));
+        Entry entry = new Entry("m", "k", change);
+        selections.tell(entry, Optional.of(before), Optional.of(before.merge(change)), new Selections.Readers() {
+            @Override
+            public void tell(Entry one) {
+                told.add(one.cell());
+            }
+
+            @Override
+            public void readAgain() {
+                throw new AssertionError("the entry stays");
+            }
+        });
         return told;
     }
 

@@ -89,16 +89,7 @@ class TouchTest {
         Cell handedOver =
                 object(200).merge(FieldsCell.update(Stamp.of(250, 0, "w"), new String[] {"a"}, new byte[] {2}));
         Cell touched = object(200).merge(touch(200, 300));
-        Cell after = handedOver.merge(touched);
-        Selections selections = new Selections();
-        selections.add(List.of("m?{\"a\":2}"));
-        List<Cell> told = new ArrayList<>();
-        selections.tell(
-                new Entry("m", "k", touched),
-                Optional.of(handedOver),
-                Optional.of(after),
-                entry -> told.add(entry.cell()));
-        assertEquals(List.of(after), told);
+        assertEquals(List.of(handedOver.merge(touched)), SelectionsTest.told("m?{\"a\":2}", handedOver, touched));
     }
 
     @Test
