@@ -11,7 +11,6 @@ import io.topgun.protocol.Addresses;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
-import io.topgun.protocol.MapNames;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
 import java.lang.reflect.Type;
@@ -40,6 +39,7 @@ final class ClientCore implements Connection.Owner {
     private static final System.Logger LOG = System.getLogger(ClientCore.class.getName());
 
     private static final String AGENT = "topgun-client-java/0.1";
+    private static final String CLOSED = "The client was closed";
     /** With a position for each partition. */
     private static final int SUBSCRIBE_BYTES_MAX = 10_240;
 
@@ -111,25 +111,16 @@ final class ClientCore implements Connection.Owner {
 
     /** The replica of a map, which is kept in sync from the first call on. A name stands for one kind of map. */
     Replica replica(String name, MapKind kind) {
-        checkName(name);
+        OpenMap.checkName(name, limits());
         return open(name, name, kind, Optional.empty());
     }
 
     /** The replica of those entries of a map that hold some values; else the same. */
     Replica selection(String map, Type type, Map<String, ?> fields) {
-        checkName(map);
+        OpenMap.checkName(map, limits());
         String name =
                 new EntryCodec<>(mapper(), type).select(map, fields, limits()).name();
         return open(name, map, MapKind.VALUES, Optional.empty());
-    }
-
-    private void checkName(String map) {
-        if (!MapNames.isValid(map, limits())) {
-            throw new ProtocolException(
-                    ErrorCode.INVALID_MAP_NAME,
-                    "Not the name of a map: " + map + ". It has 1 to " + limits().mapNameBytesMax()
-                            + " of A-Z a-z 0-9 . _ : - and begins with a letter or digit");
-        }
     }
 
     private Replica open(String name, String mapName, MapKind kind, Optional<Replica> released) {
@@ -192,10 +183,11 @@ final class ClientCore implements Connection.Owner {
         });
     }
 
-    /** Lets go of what was released and has no unsent writes, but for what somebody is subscribed to. */
+    /** Lets go of what was released, has no unsent writes and is not being loaded for somebody; but for what somebody is subscribed to. */
     private void letGoIfSent(String name) {
         Replica replica = Objects.requireNonNull(replicas.get(name));
-        if (!sender.isWaiting(replica)) {
+        boolean isAwaited = link.isLive() && replica.synced().getNumberOfDependents() > 0;
+        if (!isAwaited && !sender.isWaiting(replica)) {
             leaving.remove(name);
             if (replica.listeners().isEmpty()) {
                 letGo(replica);
@@ -214,6 +206,7 @@ final class ClientCore implements Connection.Owner {
             link.send(messages);
         }
         replica.release();
+        turns.forget(replica);
     }
 
     /** Shows a write and keeps it until the server has it. Throws a {@link ProtocolException} if it cannot. */
@@ -248,9 +241,15 @@ final class ClientCore implements Connection.Owner {
                         .map(same -> sender.submit(by.replica, key, delta)));
     }
 
-    /** A future for one caller, whose callbacks hold up no other's. */
-    CompletableFuture<Void> apart(CompletableFuture<Void> shared) {
-        return shared.isDone() ? shared.copy() : shared.whenCompleteAsync((done, failure) -> {}, turns::outside);
+    /** A future for one caller, whose callbacks hold up no other's; of a map that is opened again if another has released it just now. */
+    CompletableFuture<Void> whenSynced(Live<?> live) {
+        return turns.call(() -> {
+            if (live.replica.isReleased()) {
+                open(live);
+            }
+            CompletableFuture<Void> shared = live.replica.synced();
+            return shared.isDone() ? shared.copy() : shared.whenCompleteAsync((done, failure) -> {}, turns::outside);
+        });
     }
 
     /** Has a map show an entry as the cluster has it, and gives what is seen then; in one turn, as its replica may become another. */
@@ -371,14 +370,14 @@ final class ClientCore implements Connection.Owner {
 
     /** Nothing is sent any more. */
     private void end(ProtocolException why) {
-        if (end.isEmpty()) {
-            end = Optional.of(why);
-            sender.fail(why);
-            replicas.values().forEach(replica -> replica.fail(why));
-        }
+        end = end.or(() -> Optional.of(why));
+        sender.fail(why);
+        replicas.values().forEach(replica -> replica.fail(why));
     }
 
+    /** Takes no more writes, and gives the nodes time for those that wait. */
     void awaitWrites() {
+        turns.execute(() -> end = end.or(() -> Optional.of(new ProtocolException(ErrorCode.NOT_PERSISTED, CLOSED))));
         new LastWrites(turns, link, sender).await(elapsedMs);
     }
 
@@ -391,7 +390,7 @@ final class ClientCore implements Connection.Owner {
                         sender.waiting().size());
             }
             replicas.values().forEach(Replica::close);
-            end(new ProtocolException(ErrorCode.NOT_PERSISTED, "The client was closed"));
+            end(new ProtocolException(ErrorCode.NOT_PERSISTED, CLOSED));
             link.close();
         });
         timer.shutdownNow();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -53,9 +54,10 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
         return replica.name();
     }
 
-    /** Done when the server has sent everything for the first time; fails if it does not serve this map. */
+    /** Done when the server has sent everything for the first time; fails if it does not serve this map, or that is released while there is no connection. */
     public final CompletableFuture<Void> synced() {
-        return client.apart(replica.synced());
+        boolean isDone = replica.synced().state() == Future.State.SUCCESS; // without a turn: each request may ask
+        return isDone ? CompletableFuture.completedFuture(null) : client.whenSynced(this);
     }
 
     /** Whether the map is live: complete as of a moment ago. */

@@ -7,6 +7,8 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.Limits;
+import io.topgun.protocol.MapNames;
 import io.topgun.protocol.ProtocolException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -41,6 +43,16 @@ final class OpenMap {
         this.name = name;
         this.kind = kind;
         this.receding = receding;
+    }
+
+    /** Throws a {@link ProtocolException} if no map may have this name. */
+    static void checkName(String name, Limits limits) {
+        if (!MapNames.isValid(name, limits)) {
+            throw new ProtocolException(
+                    ErrorCode.INVALID_MAP_NAME,
+                    "Not the name of a map: " + name + ". It has 1 to " + limits.mapNameBytesMax()
+                            + " of A-Z a-z 0-9 . _ : - and begins with a letter or digit");
+        }
     }
 
     String name() {

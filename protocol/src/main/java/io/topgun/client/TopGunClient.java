@@ -104,9 +104,10 @@ public final class TopGunClient implements AutoCloseable {
     }
 
     /**
-     * Lets go of a map, as when a document is closed, unless somebody is subscribed to it: once nothing of it is unsent its entries leave
-     * the memory, and the server tells no more of it. Ask for it anew to read it again. A {@link Live} from before is live again once
-     * somebody subscribes to it or writes by it; until then it shows the map as it was.
+     * Lets go of a map, as when a document is closed, unless somebody is subscribed to it: once nothing of it is unsent, and nobody
+     * waits for it to be {@linkplain Live#synced synced}, its entries leave the memory, and the server tells no more of it. That is so
+     * for all threads, however many have asked for it. Ask for it anew to read it again. A {@link Live} from before is live again once
+     * somebody subscribes to it, writes by it, or waits for it to be synced for the first time; until then it shows the map as it was.
      *
      * @param name of the map or, as its {@link Live#name}, of a selection
      * @return false if it is not open
@@ -130,14 +131,14 @@ public final class TopGunClient implements AutoCloseable {
     }
 
     /**
-     * Releases the locks and ends the connection, once the server has acknowledged what was written. For that it waits 10 s at most, no
+     * Takes no more writes; ends the connection and releases the locks once the server has acknowledged what was written. For that it waits 10 s at most, no
      * longer once it is interrupted, and only until it has asked all nodes once more in vain: then the futures of the others fail with
      * {@code NOT_PERSISTED}, though a node may have some of them, and the log tells how many they are.
      */
     @Override
     public void close() {
-        core.awaitWrites(); // first, as who has a lock next may read what was written under it
-        locks.close();
+        core.awaitWrites();
         core.close();
+        locks.close(); // last: who has one next must find all that was written under it
     }
 }

@@ -2,6 +2,7 @@ package io.topgun.client;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
@@ -32,11 +33,11 @@ import org.junit.jupiter.api.Test;
 
 /** What becomes of writes for which nobody waits before the client is closed. */
 class ClosingTest {
-    private static final int BINARY = 0x82;
+    static final int BINARY = 0x82;
     private static final Duration SOON = Duration.ofSeconds(5);
 
     /** Greets whoever connects, and acknowledges what is written if it is one that does. */
-    private static void serve(FramePeer peer, boolean acknowledges) {
+    static void serve(FramePeer peer, boolean acknowledges) {
         serve(peer, Level.PERSISTED, acknowledges ? Stream.generate(() -> Level.PERSISTED) : Stream.empty());
     }
 
@@ -94,6 +95,24 @@ class ClosingTest {
             for (CompletableFuture<Level> write : writes) {
                 assertEquals(Level.PERSISTED, write.get(10, TimeUnit.SECONDS));
             }
+        }
+    }
+
+    /** Its locks are about to be released, and who has one next would not find what is written under it now. */
+    @Test
+    void shouldTakeNoMoreWritesOnceItIsBeingClosed() throws Exception {
+        try (FramePeer peer = new FramePeer()) {
+            serve(peer, false);
+            TopGunClient client = connect(peer.port());
+            LiveMap<Integer> map = client.getMap("m", Integer.class);
+            CompletableFuture<Level> before = map.set("a", 1);
+            Thread closing = Thread.ofPlatform().start(client::close);
+
+            await().atMost(SOON).until(() -> map.set("b", 2).isCompletedExceptionally());
+
+            assertFalse(before.isDone());
+            closing.interrupt();
+            assertLost(before);
         }
     }
 

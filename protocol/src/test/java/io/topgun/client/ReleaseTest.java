@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,9 +17,13 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.FramePeer;
 import io.topgun.protocol.Level;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.MessageCodec;
 import io.topgun.protocol.Position;
 import io.topgun.protocol.ProtocolException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -26,13 +31,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Maps that a client which never connects lets go of. */
+/** Maps that a client lets go of, as a rule one that never connects. */
 class ReleaseTest {
     private final ClientCore client = new ClientCore(ClientSettings.of("http://a"));
     private final LiveMap<Object> map = open();
@@ -48,11 +55,60 @@ class ReleaseTest {
 
     @Test
     void shouldLetGoOfAMapAndMakeRoomForOneOfAnotherKind() {
+        CompletableFuture<Void> synced = map.synced();
         assertTrue(client.release("m"));
         assertFalse(client.release("m"));
-        assertThrows(ExecutionException.class, () -> map.synced().get(10, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> synced.get(10, TimeUnit.SECONDS));
         assertEquals(
                 MapKind.COUNTERS, client.replica("m", MapKind.COUNTERS).map().kind());
+    }
+
+    /** Two requests of one person, of which each releases the map at its end. */
+    @Test
+    void shouldKeepAMapUntilItIsSyncedForWhoWaitsOnAConnection() throws Exception {
+        try (FramePeer peer = new FramePeer();
+                TopGunClient shared = TopGunClient.connect("http://127.0.0.1:" + peer.port())) {
+            ClosingTest.serve(peer, true);
+            await().until(shared::isConnected);
+            LiveMap<Object> own = shared.getMap("m", Object.class);
+            shared.release("m");
+            assertTrue(own.replica.isReleased(), "nobody waits");
+
+            CompletableFuture<Void> synced = own.synced();
+            shared.release("m");
+
+            peer.send(ClosingTest.BINARY, MessageCodec.encode(new Message.Synced(1)));
+            synced.get(10, TimeUnit.SECONDS);
+            await().until(() -> own.replica.isReleased());
+        }
+    }
+
+    @Test
+    void shouldKeepNoMapInMemoryForAListenerOfAnotherThatTakesLong() throws Exception {
+        CountDownLatch told = new CountDownLatch(1);
+        Semaphore goesOn = new Semaphore(0);
+        map.subscribe(changes -> {
+            told.countDown();
+            goesOn.acquireUninterruptibly();
+        });
+        assertFalse(map.set("a", 1).isDone());
+        told.await();
+
+        WeakReference<Replica> other = new WeakReference<>(loaded("other"));
+        client.release("other");
+
+        await().until(() -> {
+            System.gc();
+            return other.refersTo(null);
+        });
+        goesOn.release();
+    }
+
+    private Replica loaded(String name) {
+        Replica replica = client.replica(name, MapKind.VALUES);
+        Cell entry = ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER);
+        replica.slice(Partitions.of("a")).merge("a", entry);
+        return replica;
     }
 
     @Test
