@@ -368,10 +368,9 @@ public final class Vacancies implements Demand {
         boolean areSomeToCome =
                 here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace);
         // Any other copy that is read sooner would be live with less.
-        // Where new replicas have all slots, the holder needs one more.
         boolean isHolderFirst = isAboutToBe && !isLive && running < wanted && isWaiting(recovery);
-        if (areSomeToCome || isHolderFirst) {
-            return Math.min(wanted - running, returned);
+        if (areSomeToCome || isHolderFirst) { // where new replicas have all slots, the holder needs one more
+            return Math.min(Math.max(wanted - running, running == empty ? 1 : 0), returned);
         }
         for (Away node : away.values()) {
             kept += keeps(node, partition) ? 1 : 0;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,15 @@ class LostNodesTest extends SeenNodes {
         nodes.remove(3);
         nowMs += RECOVERY_MS;
         assertEquals(Set.of(0, 1), missing(), "they are given up");
+    }
+
+    /** They wait for its disk, and the other that had it may stay away for a grace of hours. */
+    @Test
+    void shouldReadTheDiskOfANodeThatIsBackThoughNewReplicasHaveAllSlots() {
+        restarted(4, 5, 6);
+        IntStream.rangeClosed(1, 3).forEach(number -> node(number, 2, false, ReplicaState.NEW, number - 1));
+        node(4, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(3), missing());
     }
 
     /** It may be the last of all that were stopped, and be gone before anything is copied. */
