@@ -30,8 +30,8 @@ final class Joining {
     private static final List<Duration> SOON =
             IntStream.rangeClosed(1, 8).mapToObj(Duration::ofSeconds).toList();
 
-    /** Of several that begin because nobody answers, each must have been found by the next. */
-    private static final Duration PATIENCE_MIN = AGAIN.multipliedBy(3);
+    /** Of several that begin because nobody answers, each must have been found by the next. Not the grace: nobody is served meanwhile. */
+    private static final Duration PATIENCE = AGAIN.multipliedBy(3);
 
     /** The neighbours of a node that was here call every 2 s; the rest is for machines that are busy. */
     static final Duration LISTEN = Duration.ofSeconds(5);
@@ -47,30 +47,26 @@ final class Joining {
     private final ActorSystem<?> system;
     private final List<String> told;
     private final Seeds seeds;
-    private final Duration patience;
     private final long sinceNanos = System.nanoTime();
     private final Set<String> callers = new LinkedHashSet<>();
     private List<Address> asked = List.of();
     private boolean isListening;
 
-    private Joining(ActorSystem<?> system, List<String> told, Seeds seeds, Duration patience, boolean mayBeMissed) {
+    private Joining(ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed) {
         this.system = system;
         this.told = told;
         this.seeds = seeds;
-        this.patience = patience.compareTo(PATIENCE_MIN) > 0 ? patience : PATIENCE_MIN;
         this.isListening = mayBeMissed;
     }
 
     /**
      * Asks the seeds that a node was told of; gives those that were asked.
      *
-     * @param patience how long those who are away are given to come back
      * @param mayBeMissed whether a cluster may know this address, of which the disk tells nothing: with nobody to ask it listens before it
      *     begins one, in which it would show empty maps and give locks that others hold
      */
-    static List<Address> start(
-            ActorSystem<?> system, List<String> told, Seeds seeds, Duration patience, boolean mayBeMissed) {
-        Joining joining = new Joining(system, told, seeds, patience, mayBeMissed);
+    static List<Address> start(ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed) {
+        Joining joining = new Joining(system, told, seeds, mayBeMissed);
         joining.ask(false);
         List<Address> asked = joining.asked;
         // Names are looked up, and a name service may take its time.
@@ -120,7 +116,7 @@ final class Joining {
         List<String> found = Stream.concat(
                         told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
                 .toList();
-        int waits = (int) ((System.nanoTime() - sinceNanos) / patience.toNanos());
+        int waits = (int) ((System.nanoTime() - sinceNanos) / PATIENCE.toNanos());
         List<Address> order = seeds.order(self, found, waits).stream()
                 .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
                 .toList();

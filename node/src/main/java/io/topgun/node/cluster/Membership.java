@@ -72,8 +72,7 @@ public final class Membership {
                     "This node had another address when it was one of {}. If it begins a cluster now, the partitions that it lacks begin empty: see topgun.cluster.initial-size",
                     lastSize);
         }
-        Joining.start(system, settings.seeds(), seeds, settings.grace(), mayBeMissed)
-                .forEach(asked -> known.add(asked.toString()));
+        Joining.start(system, settings.seeds(), seeds, mayBeMissed).forEach(asked -> known.add(asked.toString()));
         Vitals.of(system).start(Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands");
         Downing.start(system);
         LastVote.keep(system);

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -93,9 +92,12 @@ public final class Selections {
                     Cell merged = Kinds.merge(before.orElseThrow(), change.cell());
                     Cell farewell = Selection.farewell(merged, fields);
                     readers.tell(new Entry(name, change.key(), farewell));
-                    // As where a stamp was used twice. No later change would take the entry from them, not even its removal.
+                    // As where a stamp was used twice. No later change would take the entry from them, not even its
+                    // removal.
                     if (after.isPresent()
-                            && HeldFields.of(Kinds.merge(before.orElseThrow(), farewell)).of(fields).equals(was)) {
+                            && HeldFields.of(Kinds.merge(before.orElseThrow(), farewell))
+                                    .of(fields)
+                                    .equals(was)) {
                         readers.readAgain();
                     }
                 });

@@ -201,7 +201,7 @@ class IslandsTest {
         lost.terminate();
         awaitEnd(lost);
         ActorSystem<Object> wiped = start(1, port);
-        Joining.start(wiped, List.of(), new Seeds(disk.resolve("members")), Duration.ZERO, true);
+        Joining.start(wiped, List.of(), new Seeds(disk.resolve("members")), true);
         await().atMost(PATIENCE)
                 .until(() -> Cluster.get(wiped).selfMember().status().equals(MemberStatus.up()));
         assertEquals(3, Cluster.get(wiped).state().members().size());
