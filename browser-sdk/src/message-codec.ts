@@ -133,30 +133,30 @@ const SCHEMAS: Schemas = {
 };
 
 interface AnySchema {
-  readonly id: number;
   readonly type: string;
   readonly elements: readonly (readonly [string, Element<unknown>])[];
   /** How many of them are not optional; those come first. */
   readonly required: number;
 }
 
-const ALL: readonly AnySchema[] = Object.entries(SCHEMAS).map(([type, [id, all]]) => {
-  const elements = Object.entries(all) as [string, Element<unknown>][];
-  const required = elements.filter(([, element]) => element.isOptional !== true).length;
-  return { id, type, elements, required };
-});
-const BY_TYPE: ReadonlyMap<string, AnySchema> = new Map(ALL.map((it) => [it.type, it]));
-const BY_ID: ReadonlyMap<number, AnySchema> = new Map(ALL.map((it) => [it.id, it]));
+const BY_ID: ReadonlyMap<number, AnySchema> = new Map(
+  Object.entries(SCHEMAS).map(([type, [id, all]]) => {
+    const elements = Object.entries(all) as [string, Element<unknown>][];
+    const required = elements.filter(([, element]) => !element.isOptional).length;
+    return [id, { type, elements, required }];
+  }),
+);
 
 /** One frame: the messages one behind the other. */
 export function encodeFrame(messages: readonly Message[]): Uint8Array<ArrayBuffer> {
   const writer = new CborWriter();
   for (const message of messages) {
-    const schema = BY_TYPE.get(message.type) as AnySchema;
+    const [id] = SCHEMAS[message.type];
+    const schema = BY_ID.get(id) as AnySchema;
     const values = message as unknown as { readonly [name: string]: unknown };
     const elements = schema.elements.filter(([name]) => values[name] !== undefined);
     writer.array(1 + elements.length);
-    writer.integer(schema.id);
+    writer.integer(id);
     for (const [name, element] of elements) element.write(writer, values[name]);
   }
   return writer.finish();

@@ -1,5 +1,7 @@
-import type { LocalResult, OutboxItem, ServerResult } from './api.ts';
-import type { Cell } from './cell.ts';
+import type { LocalResult, OutboxItem, RejectedWrite, Rejection, ServerResult } from './api.ts';
+import { type Cell, viewOf } from './cell.ts';
+import { isTouch } from './delta.ts';
+import { objectOf } from './fields-cell.ts';
 import type { NewOp } from './new-op.ts';
 import { compareStamps, type Stamp } from './stamp.ts';
 import { areSame } from './stamped.ts';
@@ -209,9 +211,17 @@ export function isCovered(
   );
 }
 
-export function itemOf(op: PendingOp): OutboxItem {
+function itemOf(op: PendingOp): OutboxItem {
   const { id, map, key, at } = op;
   return { id, map, key, at, state: isSent(op) ? 'in-flight' : 'unsent' };
+}
+
+/** What an application is told of a refusal. */
+export function rejectedOf(op: PendingOp, rejection: Rejection): RejectedWrite {
+  const { by, cell, isAdopted } = op;
+  const isUpdate = cell.kind === 'fields' && !cell.base;
+  const value = by || (isUpdate ? objectOf(cell) : isTouch(cell) ? undefined : viewOf(cell, 0));
+  return { item: itemOf(op), value, isUpdate, rejection, isAdopted };
 }
 
 /** Covers an operation's share of the frame's heads, runs and indices. */

@@ -1,11 +1,9 @@
 import type { AckLevel, OutboxItem, Rejection, ServerResult, Write } from './api.ts';
 import { Bases, entryOf } from './bases.ts';
 import { blockOf } from './block-codec.ts';
-import { viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
-import { isTouch, wholeOf } from './delta.ts';
+import { wholeOf } from './delta.ts';
 import { TopGunError } from './error.ts';
-import { objectOf } from './fields-cell.ts';
 import { type Ack, type Level, runsOf, type Welcome } from './message.ts';
 import { type NewOp, pending } from './new-op.ts';
 import { LEVELS } from './options.ts';
@@ -13,9 +11,9 @@ import {
   BATCH_BYTES,
   frameBytesOf,
   isCovered,
-  itemOf,
   OutboxState,
   type PendingOp,
+  rejectedOf,
 } from './outbox.ts';
 import { refresh, rollBack, show } from './overlay.ts';
 import { Postponed } from './postponed.ts';
@@ -324,10 +322,7 @@ export class Sender {
     this.#drop(op, isConfirmed);
     op.settleServer(result);
     if (result.ok || op.isQuiet) return;
-    const { by, cell, isAdopted } = op;
-    const isUpdate = cell.kind === 'fields' && !cell.base;
-    const value = by || (isUpdate ? objectOf(cell) : isTouch(cell) ? undefined : viewOf(cell, 0));
-    this.#settings.rejected({ item: itemOf(op), value, isUpdate, rejection: result, isAdopted });
+    this.#settings.rejected(rejectedOf(op, result));
   }
 
   #drop(op: PendingOp, isConfirmed: boolean): void {

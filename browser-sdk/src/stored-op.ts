@@ -57,7 +57,7 @@ export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
       isAdopted: true,
       isQuiet,
       server: server.promise,
-      settleLocal: ignore,
+      settleLocal: () => {},
       settleServer: server.resolve,
     };
   } catch (error) {
@@ -65,5 +65,3 @@ export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
     return { ok: false, code, text: String(error) };
   }
 }
-
-function ignore(): void {}
