@@ -146,6 +146,7 @@ export class TopGunClient implements Client {
     this.#sender = new Sender({
       clock: this.#clock,
       store: this.#storage.store,
+      keepsCells: () => this.#storage.isLasting,
       ack: this.#ack,
       limits,
       replicasOf,

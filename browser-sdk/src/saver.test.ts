@@ -54,7 +54,7 @@ it('what another tab has confirmed is saved here before it leaves the outbox', (
     () => {},
     (one) => settled.push(one),
   );
-  strays.taken(op(1), [replica]);
+  strays.taken(op(1), [replica], 0);
   expect(replica.dirty.size).toBe(1);
   expect(settled).toHaveLength(1);
 });

@@ -11,6 +11,8 @@ import type { OpName, Store } from './store.ts';
 export interface SenderSettings {
   readonly clock: HybridClock;
   readonly store: Promise<Store>;
+  /** Whether a map that is opened later finds in the store what it had. */
+  readonly keepsCells: () => boolean;
   /** Without it the server's default counts. */
   readonly ack: Level | undefined;
   readonly limits: () => Limits;

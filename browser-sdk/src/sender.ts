@@ -333,7 +333,8 @@ export class Sender {
     const replicas = this.#settings.replicasOf(op.map);
     for (const replica of replicas) replica.removePending(op.key, op, isConfirmed);
     this.#settings.otherTabs.settle(op, isConfirmed);
-    if (isConfirmed) this.strays.taken(op, replicas);
+    const isKept = isConfirmed && (replicas.length > 0 || this.#settings.keepsCells());
+    if (isKept) this.strays.taken(op, replicas, this.#settings.clock.nowMs());
     else this.#settings.settled(op.name);
     this.#settings.changed();
   }

@@ -8,6 +8,11 @@ import type { Replica } from './replica.ts';
 const KEPT_MS = 7 * 86_400_000;
 /** Of one that another tab keeps this one does not learn when it is in a slice, and may have been written over there. */
 const BORROWED_MS = 60_000;
+/** Beyond that the oldest go: they only serve a page that has no network. */
+const OPS_MAX = 5_000;
+
+/** Until when an operation is merged, and whether its record is another tab's to delete. */
+type Term = readonly [untilMs: number, isBorrowed?: boolean];
 
 /**
  * Operations that the server has while no slice of this browser does, as their map is not loaded here, nor a selection of it. They stay
@@ -15,8 +20,8 @@ const BORROWED_MS = 60_000;
  * taken it keeps as far as it is selected there: another one that was not open learns of it from the server.
  */
 export class Strays {
-  /** With the time until which they are merged. */
-  readonly #ops: Map<PendingOp, number> = new Map();
+  /** The oldest first. */
+  readonly #ops: Map<PendingOp, Term> = new Map();
   readonly #save: (op: PendingOp) => void;
   readonly #settled: (op: PendingOp) => void;
 
@@ -27,14 +32,14 @@ export class Strays {
   }
 
   /** The server has an operation. The replicas are those that are open of its map. */
-  taken(op: PendingOp, replicas: readonly Replica[]): void {
+  taken(op: PendingOp, replicas: readonly Replica[], nowMs: number): void {
     if (areLoaded(replicas)) {
       for (const replica of replicas) replica.keepTaken(op.key);
       this.#settled(op);
     } else {
       op.isDone = true;
       this.#save(op);
-      this.add(op, replicas, op.at);
+      this.#keep(op, [nowMs + KEPT_MS]);
     }
   }
 
@@ -42,16 +47,27 @@ export class Strays {
   add(op: PendingOp, replicas: readonly Replica[], nowMs: number, isBorrowed = false): void {
     if (nowMs - op.at > KEPT_MS) this.#settled(op);
     else if (areLoaded(replicas)) this.#join([op], replicas);
-    else this.#ops.set(op, isBorrowed ? nowMs + BORROWED_MS : Infinity);
+    else this.#keep(op, [nowMs + (isBorrowed ? BORROWED_MS : KEPT_MS), isBorrowed]);
   }
 
   /** Merges them into the replicas of a map once all that are open are loaded, but where the server has told all that there is. */
   join(replicas: readonly Replica[]): void {
     if (!areLoaded(replicas)) return;
     const [first] = replicas as [Replica];
-    for (const [op, untilMs] of this.#ops) if (first.nowMs() > untilMs) this.#ops.delete(op);
+    for (const [op, [untilMs]] of this.#ops) if (first.nowMs() > untilMs) this.#giveUp(op);
     const ops = [...this.#ops.keys()].filter((op) => op.map === first.map);
     this.#join(ops, replicas);
+  }
+
+  #keep(op: PendingOp, term: Term): void {
+    const [oldest = op] = this.#ops.set(op, term).keys();
+    if (this.#ops.size > OPS_MAX) this.#giveUp(oldest);
+  }
+
+  #giveUp(op: PendingOp): void {
+    const [, isBorrowed] = this.#ops.get(op) as Term;
+    this.#ops.delete(op);
+    if (!isBorrowed) this.#settled(op);
   }
 
   /** Each entry once: that costs as much as lies over it. */

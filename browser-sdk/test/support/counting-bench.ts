@@ -127,6 +127,7 @@ export class CountingBench {
     const sender: Sender = new this.#ends.Sender({
       clock,
       store: Promise.resolve(this.#store),
+      keepsCells: () => true,
       ack: undefined,
       limits: () => DEFAULT_LIMITS,
       replicasOf: () => [replica],

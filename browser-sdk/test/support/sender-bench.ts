@@ -49,6 +49,7 @@ export class Bench {
     this.sender = new Sender({
       clock: this.clock,
       store: Promise.resolve(store),
+      keepsCells: () => true,
       ack,
       limits: () => this.limits,
       replicasOf: () => [this.replica],
