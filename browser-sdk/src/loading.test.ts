@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
+import { idsOf } from '../test/support/ids.ts';
 import { until } from '../test/support/until.ts';
 import { Deferred } from './deferred.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -57,6 +58,60 @@ describe('what is written to a map while it is loading', () => {
     });
     await Promise.all([{ x: 1 }, { y: 2 }].map((fields) => map.update('k', fields).server));
     expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2, z: 3 });
+  });
+
+  it.each(['greets', 'refuses a write'])(
+    'keeps its order where the server %s meanwhile, and the clock turns out to be ahead',
+    async (how) => {
+      const storage = new HeldStore();
+      const held = new Deferred<void>();
+      storage.held = held.promise;
+      const now = (): number => Date.now() + 300_000;
+      if (how !== 'greets') {
+        peer.serverMs = now;
+        peer.script = (message) => {
+          if (message.type !== 'OPS') return null;
+          [peer.serverMs, peer.script] = [Date.now, () => null];
+          const rejections = [...idsOf(message.runs)].map(
+            (opId) => ({ opId, code: 'FUTURE_STAMP', text: '' }) as const,
+          );
+          return [{ ...peer.ack(message), runs: [], rejections }];
+        };
+      }
+      const client = connect({ storage, now });
+      const [notes, tags] = [client.getMap<object>('notes'), client.getORMap('tags')];
+      const writes = [
+        notes.delete('k'),
+        notes.set('k', { a: 1 }),
+        notes.update('k', { b: 2 }),
+        notes.update('l', { a: 1 }),
+        notes.set('l', { b: 2 }),
+        tags.remove('k', 'x'),
+        tags.add('k', 'x'),
+      ];
+      expect(notes.get('k')).toEqual({ a: 1, b: 2 });
+      await until('the time is known', () => (client.connection.clockOffsetMs ?? 0) < -60_000);
+      held.resolve();
+      const results = await Promise.all(writes.map(({ server }) => server));
+      expect([notes.get('k'), notes.get('l'), tags.get('k')]).toEqual([
+        { a: 1, b: 2 },
+        { b: 2 },
+        ['x'],
+      ]);
+      // But for the removal, which had nothing to send.
+      for (const result of results.filter((_, i) => i !== 5)) {
+        expect(result.ok && result.stamp.ms).toBeLessThan(Date.now() + 5_000);
+      }
+    },
+  );
+
+  it('keeps nothing else from being sent while the clock is right', async () => {
+    const storage = new HeldStore();
+    const held = new Deferred<void>();
+    storage.held = held.promise;
+    const notes = connect({ storage }).getMap('notes');
+    notes.delete('k');
+    expect(await notes.set('l', 1).server.finally(held.resolve)).toMatchObject({ ok: true });
   });
 
   it('is there for who has waited until the map is loaded', async () => {

@@ -54,6 +54,10 @@ export class Sender {
    * later would get a later stamp than what was written behind it.
    */
   #fromFuture: PendingOp[] = [];
+  /** How many writes are stamped and wait for their map. */
+  #awaited = 0;
+  /** The same holds for these: while the clock is ahead nothing is stamped anew, or sent, until they are here. */
+  #isAhead = false;
   #nextId = 1;
   /** The level that counts as done; 0 while there is no connection. */
   #level: Level | 0 = 0;
@@ -82,6 +86,13 @@ export class Sender {
     this.#saver.save(op);
     this.#take(op); // last, as who is told may write behind it
     return write;
+  }
+
+  /** A write that is stamped already is submitted by the time this resolves. */
+  async expect(submitted: Promise<unknown>): Promise<void> {
+    this.#awaited++;
+    await submitted.finally(() => this.#awaited--);
+    if (this.#isAhead) this.#goOn();
   }
 
   /** As a write that nobody asked for, because an entry was read. Of several that wait the last one is kept. */
@@ -122,6 +133,11 @@ export class Sender {
       }
     }
     otherTabs.tell(taken);
+    this.#goOn();
+  }
+
+  #goOn(): void {
+    const { clock } = this.#settings;
     if (this.#level !== 0 && this.#fromFuture.length === 0) this.#restampFuture(clock.nowMs());
     this.#settings.changed();
     this.flush();
@@ -188,7 +204,7 @@ export class Sender {
 
   /** Sends what is unsent, in frames, as long as the server keeps up. */
   flush(): void {
-    if (this.#level === 0 || this.#fromFuture.length > 0) return;
+    if (this.#level === 0 || this.#fromFuture.length > 0 || this.#isAhead) return;
     const opsMax = this.#settings.limits().opsPerFrameMax;
     const bytesMax = Math.min(BATCH_BYTES, this.#opBytesMax);
     while (this.outbox.inFlightBytes < IN_FLIGHT_BYTES) {
@@ -358,6 +374,8 @@ export class Sender {
   #restampFuture(serverMs: number): void {
     const limitMs = serverMs + this.#settings.limits().clockAheadMsMax;
     const { clock } = this.#settings;
+    this.#isAhead = this.#awaited > 0 && clock.highWaterMs > limitMs;
+    if (this.#isAhead) return;
     const moved = restampAll([...this.outbox.all()], clock, limitMs);
     this.#recut(moved.filter((op) => !isOrphan(op)));
     for (const op of moved.filter(isOrphan)) this.#finish(op, false, STALE);

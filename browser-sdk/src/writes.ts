@@ -93,6 +93,7 @@ export class Writes {
       return this.#write(id, replica, key, stamp, make, 0);
     });
     this.#waiting.set(written, replica);
+    void this.#sender.expect(written);
     return {
       id,
       local: written.then((write) => write.local),
