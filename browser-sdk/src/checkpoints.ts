@@ -72,7 +72,7 @@ export class Checkpoints {
   #saveIn(ms: number): void {
     this.#timer = setTimeout(() => {
       const atMs = Math.min(this.#touchedMs + QUIET_MS, this.#dueMs);
-      // What was written here does not rest: a write that was refused would be sent again after a reload.
+      // What was written here does not rest: after a reload it would be sent again.
       const restMs = Math.max(atMs, this.#settled[0] ? 0 : this.#restsUntilMs) - performance.now();
       if (restMs > 0) this.#saveIn(Math.min(restMs, LATEST_MS));
       else void this.save(false);

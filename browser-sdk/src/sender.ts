@@ -24,7 +24,7 @@ import { contained, sharesOf, uncount } from './shares.ts';
 import { nameOf } from './stamp.ts';
 import { keyOf, type Store, type StoredOp } from './store.ts';
 import { pendingOf } from './stored-op.ts';
-import { Strays } from './strays.ts';
+import { Strays, voided } from './strays.ts';
 
 /** What is asked behind it waits until that is sent. */
 const IN_FLIGHT_BYTES = 1_000_000;
@@ -338,6 +338,7 @@ export class Sender {
     this.#drop(op, isConfirmed);
     op.settleServer(result);
     if (result.ok || op.isQuiet) return;
+    if (result.code !== 'FORGOTTEN') this.#saver.save(voided(op));
     this.#settings.rejected(rejectedOf(op, result));
   }
 

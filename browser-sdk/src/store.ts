@@ -18,7 +18,7 @@ export interface StoredOp extends OpName {
   readonly at: number;
   /** What a counter's operation adds to its share, in which what was counted before is contained. */
   readonly by?: number;
-  /** The server has it, and no stored slice: it is not to be sent, but to be merged once its map is opened. */
+  /** The server has it, and no stored slice: it is not to be sent, but to be merged once its map is opened. With an `at` below 0 it was refused. */
   readonly isDone?: boolean;
   /** A touch that nobody asked for, as an entry was read. */
   readonly isQuiet?: boolean;

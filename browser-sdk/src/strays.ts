@@ -90,6 +90,14 @@ export class Strays {
   }
 }
 
+/**
+ * What is stored over a refused operation until a checkpoint deletes it: one that is done, and too old to be merged by any clock. So it goes
+ * no later than what a listener writes in its place is stored, or the next page would tell of it again.
+ */
+export function voided(op: PendingOp): PendingOp {
+  return { ...op, isDone: true, at: -2 * KEPT_MS };
+}
+
 function areLoaded(replicas: readonly Replica[]): boolean {
   return replicas.length > 0 && replicas.every(({ status }) => status !== 'loading');
 }
