@@ -9,7 +9,7 @@ import type { OtherTabs } from './other-tabs.ts';
 import { Replica } from './replica.ts';
 import { mapOf, wantedOf } from './selection.ts';
 import type { Sender } from './sender.ts';
-import { nameOf } from './stamp.ts';
+import { closeShares } from './shares.ts';
 import type { Store } from './store.ts';
 import type { Subscriptions } from './subscriptions.ts';
 import type { Writes } from './writes.ts';
@@ -110,7 +110,9 @@ export class OpenMaps {
     this.#replicas.delete(name);
     this.#handles.delete(replica);
     // What is loaded later may be less than was counted.
-    for (const share of sharesOf(replica, clock.writer)) this.#closedShares.add(share);
+    for (const { cells } of replica.kind === 'counters' ? replica.slices : []) {
+      for (const [, cell] of cells) closeShares(this.#closedShares, cell, clock.writer);
+    }
     const saved: Promise<unknown> = checkpoints
       .saveLast(replica)
       .then(() => this.#saving.get(name) === saved && this.#saving.delete(name));
@@ -164,16 +166,5 @@ export class OpenMaps {
     for (const sibling of siblings) sibling.rebase(replica);
     subscriptions.add(replica);
     queueMicrotask(() => this.releaseSent([replica.name])); // behind the writes that have waited for this
-  }
-}
-
-/** Names of the shares that a writer has in what is confirmed. */
-function* sharesOf(replica: Replica, writer: string): IterableIterator<string> {
-  if (replica.kind !== 'counters') return;
-  for (const { cells } of replica.slices) {
-    for (const [, cell] of cells) {
-      if (cell.kind !== 'counter') continue;
-      for (const { stamp } of cell.shares) if (stamp.writer === writer) yield nameOf(stamp);
-    }
   }
 }

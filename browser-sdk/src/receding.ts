@@ -2,7 +2,7 @@ import type { Cell } from './cell.ts';
 import type { PendingDelta } from './delta.ts';
 import { join } from './join.ts';
 import type { Replica } from './replica.ts';
-import { nameOf } from './stamp.ts';
+import { closeShares } from './shares.ts';
 
 /** Long enough for the replicas of a partition to bring each other up to date. */
 const SHOWN_FOR_MS = 10_000;
@@ -36,9 +36,7 @@ export class Receding {
   /** Told before a confirmed cell is replaced: to add to less of a share than others have would count nothing there. */
   closeShares(replica: Replica, cell: Cell | undefined, by: Cell | undefined): void {
     if (cell?.kind !== 'counter' || isIn(cell, by)) return;
-    for (const { stamp } of cell.shares) {
-      if (stamp.writer === this.#writer) replica.closedShares.add(nameOf(stamp));
-    }
+    closeShares(replica.closedShares, cell, this.#writer);
   }
 
   /** Told before a confirmed cell is replaced by what another replica has. */

@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import type { CounterCell } from './counter-cell.ts';
 import { Deferred } from './deferred.ts';
 import { MemoryStore } from './memory-store.ts';
+import { Replica } from './replica.ts';
 import { nameOf } from './stamp.ts';
 import type { Checkpoint } from './store.ts';
 
@@ -163,6 +164,24 @@ describe('a map that is let go of', () => {
     client.release('visits');
     for (const by of [10, 100]) await visits.add('home', by).server;
     expect(counted()).toBe(111);
+  });
+
+  it('is remembered by its shares for a day, and no longer', async () => {
+    let passedMs = 0;
+    const now = (): number => Date.now() + passedMs;
+    peer.serverMs = now;
+    const cell = vi.spyOn(Replica.prototype, 'cell');
+    onTestFinished(() => cell.mockRestore());
+    const client = await live(connect({ now }));
+    for (const hours of [0, 20, 40]) {
+      passedMs = hours * 3_600_000;
+      await client.getCounters('visits').add('home').server;
+      client.release('visits');
+      await until('it is let go of', () => !client.release('visits'));
+    }
+    const shares = peer.operations.flatMap((op) => (op.cell as CounterCell).shares);
+    const { closedShares } = cell.mock.contexts[0] as Replica;
+    expect([...closedShares]).toEqual(shares.slice(1).map(({ stamp }) => nameOf(stamp)));
   });
 
   it('counts on without losing what its storage did not take', async () => {
