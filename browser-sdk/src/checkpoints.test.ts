@@ -8,6 +8,7 @@ import { Replica } from './replica.ts';
 import { valueCell } from './value-cell.ts';
 
 let replica: Replica;
+let store: MemoryStore;
 let checkpoints: Checkpoints;
 let savedAtMs: number[];
 let stamps: number;
@@ -18,7 +19,7 @@ beforeEach(() => {
   replica.setStatus('synced');
   savedAtMs = [];
   stamps = 0;
-  const store = new MemoryStore();
+  store = new MemoryStore();
   const commit = store.commit.bind(store);
   store.commit = (checkpoint) => {
     savedAtMs.push(performance.now());
@@ -81,5 +82,26 @@ describe('what could not be packed', () => {
     expect(savedAtMs).toHaveLength(0);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(savedAtMs).toHaveLength(1);
+  });
+});
+
+describe('a map that is let go of while saving fails', () => {
+  const full = new DOMException('', 'QuotaExceededError');
+
+  it.each([
+    ['is given up where the disk is full, as its records are', [full], ['m']],
+    ['is saved later where its records could not be deleted either', [full, full], ['gone', 'm']],
+    ['is saved later where the disk is not full', [new Error('no answer')], ['gone', 'm']],
+  ])('%s', async (_, errors, saved) => {
+    const commit = vi.spyOn(store, 'commit');
+    for (const error of errors) commit.mockRejectedValueOnce(error);
+    const gone = new Replica('gone', 'map', Date.now, () => {});
+    gone.setStatus('local');
+    const cell = valueCell({ ms: 1, counter: 0, writer: 'w' }, 1, FOREVER);
+    for (const each of [gone, replica]) each.confirm(partitionOf('k'), 'k', cell);
+    checkpoints.settle({ writer: 'w', id: 1 });
+    await checkpoints.saveLast(gone);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(commit.mock.lastCall?.[0].slices.map(({ map }) => map)).toEqual(saved);
   });
 });

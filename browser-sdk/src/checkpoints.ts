@@ -120,13 +120,12 @@ export class Checkpoints {
       // The server sends again what these made, as the positions stay, too.
       const isFull = (error as Error).name === 'QuotaExceededError';
       const freed = isFull ? store.commit({ slices: [], settled, clockMs: 0 }) : Promise.reject();
+      for (const [replica, partition] of dirty) replica.dirty.add(partition);
+      // A replica that was let go of is kept for as long as records wait for it: on a disk that stays full they would pile up.
       await freed.catch(() => {
         this.#settled = settled.concat(this.#settled);
+        for (const [replica] of dirty) this.#leaving.add(replica);
       });
-      for (const [replica, partition] of dirty) {
-        replica.dirty.add(partition);
-        this.#leaving.add(replica);
-      }
       this.#retry();
     }
   }
