@@ -135,3 +135,12 @@ describe('text order', () => {
     );
   });
 });
+
+it('takes little memory for objects whose fields are named by numbers', () => {
+  const bytes = encode(Array.from({ length: 20_000 }, () => ({ 999: 1 })));
+  const before = process.memoryUsage().heapUsed;
+  const read = new CborReader(bytes).value();
+  // 240 MB as they come by themselves.
+  expect(process.memoryUsage().heapUsed - before).toBeLessThan(60e6);
+  expect((read as Value[])[0]).toStrictEqual({ 999: 1 });
+});

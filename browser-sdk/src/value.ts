@@ -12,8 +12,16 @@ export type Value =
   | readonly Value[]
   | { readonly [name: string]: Value };
 
+/** An object that has had this index keeps all of them in a dictionary. */
+const SPARSE = 4_294_967_294;
+
 /** Sets a field even if it is called `__proto__`. */
 export function defineField(object: { [name: string]: Value }, name: string, value: Value): void {
+  if (name < ':' && +name > 9 && !(SPARSE in object)) {
+    // V8 would make room for all smaller numbers: 12 kB for the six bytes of `{ 999: 1 }`.
+    object[SPARSE] = 0;
+    delete object[SPARSE];
+  }
   if (name !== '__proto__') object[name] = value;
   else Object.defineProperty(object, name, { value, enumerable: true, configurable: true });
 }
