@@ -72,7 +72,7 @@ final class LockOwner {
             asked.clear();
         }
         // It may be the only one that can be reached, and the lease over before all others have been waited for.
-        URI next = failures % TRIES == 0 && grantor != null && all.contains(grantor)
+        URI next = failures % TRIES == 0 && grantor != null && !grantor.equals(node) && all.contains(grantor)
                 ? grantor
                 : all.stream().filter(one -> !asked.contains(one)).findFirst().orElseThrow();
         asked.add(next);

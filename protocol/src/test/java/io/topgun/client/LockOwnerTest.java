@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which node is asked next. */
 @Timeout(60)
@@ -64,14 +66,15 @@ class LockOwnerTest {
         assertEquals(Kind.HELD, locks.owner("b").acquire(5_000).kind());
     }
 
-    /** It was the leader of three and has lost its power, and the others take long to elect. */
-    @Test
-    void shouldNotAskTwiceInARowWhereItGotTheLock() throws Exception {
-        LockOwner owner = locks(uris.subList(0, 3)).owner("a");
+    /** It was the leader and has lost its power, and the others take long to elect. */
+    @ParameterizedTest
+    @CsvSource({"2, 3", "3, 4", "4, 6"})
+    void shouldNotAskTwiceInARowWhereItGotTheLock(int known, int failures) throws Exception {
+        LockOwner owner = locks(uris.subList(0, known)).owner("a");
         long fence = owner.acquire(5_000).fence();
         first.hang();
         others.forEach(node -> node.refuse(503));
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < failures; i++) {
             owner.renew(fence, SOON_MS);
         }
         others.forEach(LockNodes.Node::recover);
