@@ -186,7 +186,7 @@ final class ClientCore implements Connection.Owner {
     /** Lets go of what was released, has no unsent writes and is not being loaded for somebody; but for what somebody is subscribed to. */
     private void letGoIfSent(String name) {
         Replica replica = Objects.requireNonNull(replicas.get(name));
-        boolean isAwaited = link.isLive() && replica.synced().getNumberOfDependents() > 0;
+        boolean isAwaited = link.isPromising() && replica.listeners().isAwaited();
         if (!isAwaited && !sender.isWaiting(replica)) {
             leaving.remove(name);
             if (replica.listeners().isEmpty()) {
@@ -247,8 +247,9 @@ final class ClientCore implements Connection.Owner {
             if (live.replica.isReleased()) {
                 open(live);
             }
-            CompletableFuture<Void> shared = live.replica.synced();
-            return shared.isDone() ? shared.copy() : shared.whenCompleteAsync((done, failure) -> {}, turns::outside);
+            CompletableFuture<Void> own =
+                    live.replica.synced().whenCompleteAsync((done, failure) -> {}, turns::outside);
+            return live.replica.listeners().await(own);
         });
     }
 

@@ -3,15 +3,18 @@ package io.topgun.client;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Who is told which keys of a map have changed. */
+/** Who is told which keys of a map have changed, and who waits for it to be synced. */
 final class Listeners {
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
 
     private final String map;
     private final List<Consumer<Set<String>>> all = new CopyOnWriteArrayList<>();
+    private final AtomicInteger waits = new AtomicInteger();
 
     Listeners(String map) {
         this.map = map;
@@ -21,6 +24,17 @@ final class Listeners {
     Runnable add(Consumer<Set<String>> listener) {
         all.add(listener);
         return () -> all.remove(listener);
+    }
+
+    /** Takes note of a wait until its future is done, or cancelled. */
+    <T> CompletableFuture<T> await(CompletableFuture<T> wait) {
+        waits.incrementAndGet();
+        var unused = wait.whenComplete((done, failure) -> waits.decrementAndGet());
+        return wait;
+    }
+
+    boolean isAwaited() {
+        return waits.get() > 0;
     }
 
     /** Tells all of some keys, whatever one of them throws. */

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -54,10 +53,20 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
         return replica.name();
     }
 
-    /** Done when the server has sent everything for the first time; fails if it does not serve this map, or that is released while there is no connection. */
+    /**
+     * Done when the server has sent everything for the first time; fails if it does not serve this map. Until then it keeps the map from
+     * being {@linkplain TopGunClient#release let go of}, so cancel it to give up; but once all nodes were tried in vain it fails by that.
+     */
     public final CompletableFuture<Void> synced() {
-        boolean isDone = replica.synced().state() == Future.State.SUCCESS; // without a turn: each request may ask
-        return isDone ? CompletableFuture.completedFuture(null) : client.whenSynced(this);
+        CompletableFuture<Void> shared = replica.synced();
+        if (shared.isDone() && !(shared.isCompletedExceptionally() && replica.isReleased())) {
+            return shared.copy(); // without a turn: each request may ask
+        }
+        try {
+            return client.whenSynced(this);
+        } catch (ProtocolException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Whether the map is live: complete as of a moment ago. */

@@ -55,12 +55,13 @@ class ReleaseTest {
 
     @Test
     void shouldLetGoOfAMapAndMakeRoomForOneOfAnotherKind() {
-        CompletableFuture<Void> synced = map.synced();
+        assertTrue(map.synced().cancel(false), "who has given up does not keep it");
         assertTrue(client.release("m"));
         assertFalse(client.release("m"));
-        assertThrows(ExecutionException.class, () -> synced.get(10, TimeUnit.SECONDS));
         assertEquals(
                 MapKind.COUNTERS, client.replica("m", MapKind.COUNTERS).map().kind());
+        CompletableFuture<Void> synced = map.synced();
+        assertThrows(ExecutionException.class, () -> synced.get(10, TimeUnit.SECONDS));
     }
 
     /** Two requests of one person, of which each releases the map at its end. */
@@ -81,6 +82,21 @@ class ReleaseTest {
             synced.get(10, TimeUnit.SECONDS);
             await().until(() -> own.replica.isReleased());
         }
+    }
+
+    @Test
+    void shouldKeepAMapForWhoWaitsUntilAllNodesWereTriedInVain() {
+        CompletableFuture<Void> synced = map.synced();
+        client.release("m");
+        assertFalse(map.replica.isReleased());
+
+        int closedPort = 1;
+        try (TopGunClient alone = TopGunClient.connect("http://127.0.0.1:" + closedPort)) {
+            CompletableFuture<Void> inVain = alone.getMap("m", Object.class).synced();
+            alone.release("m");
+            assertThrows(ExecutionException.class, () -> inVain.get(30, TimeUnit.SECONDS));
+        }
+        assertFalse(synced.isDone());
     }
 
     @Test
