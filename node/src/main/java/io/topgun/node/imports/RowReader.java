@@ -46,7 +46,12 @@ final class RowReader {
         StreamReadConstraints names = StreamReadConstraints.builder()
                 .maxNameLength(StreamReadConstraints.DEFAULT_MAX_STRING_LEN)
                 .build();
-        this.parser = JsonFactory.builder().streamReadConstraints(names).build().createParser(in);
+        this.parser = JsonFactory.builder()
+                .streamReadConstraints(names)
+                .disable(
+                        JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW) // whoever wrote an entry has chosen its names
+                .build()
+                .createParser(in);
     }
 
     Limits limits() {

@@ -1,12 +1,13 @@
 package io.topgun.node.imports;
 
-import io.topgun.crdt.Murmur3;
+import io.topgun.node.partition.SipHash;
 
 /**
  * Set of the keys of one run, by their 64-bit hash, so that a second row of the same key is found. It
  * is bounded: once it is full, keys that are not in it count as new.
  */
 final class SeenKeys {
+    private final SipHash hashing = SipHash.random();
     private final int max;
     private long[] slots = new long[1 << 12];
     private int size;
@@ -17,7 +18,7 @@ final class SeenKeys {
 
     /** Whether the key is not in the set; it is afterwards, if there is room. */
     boolean add(String key) {
-        long hash = Math.max(1, Murmur3.hash(key) & Long.MAX_VALUE); // 0 marks a free slot
+        long hash = Math.max(1, hashing.hash(key) & Long.MAX_VALUE); // 0 marks a free slot
         int slot = slot(slots, hash);
         if (slots[slot] == hash) {
             return false;

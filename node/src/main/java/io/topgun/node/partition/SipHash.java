@@ -26,7 +26,8 @@ public final class SipHash {
         this.k1 = k1;
     }
 
-    long hash(String text) {
+    /** That of a text. */
+    public long hash(String text) {
         long v0 = k0 ^ 0x736f6d6570736575L;
         long v1 = k1 ^ 0x646f72616e646f6dL;
         long v2 = k0 ^ 0x6c7967656e657261L;

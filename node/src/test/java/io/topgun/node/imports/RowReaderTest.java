@@ -7,6 +7,7 @@ import io.topgun.protocol.CborReader;
 import io.topgun.protocol.Limits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -54,6 +55,26 @@ class RowReaderTest {
                 rows("[1, " + deep + ", 2, {\"x\": [1, {\"y\": 99999999999999999999}, 2], \"z\": 1}, {\"k\":1,\"k\":2},"
                         + " {\"s\": [\"\\ud800\", 1]}, {\"a\": 3}]"));
         assertEquals(List.of("! INVALID_VALUE", "5"), rows("99999999999999999999\n5"));
+    }
+
+    /** Whoever may write one entry of a map can put that into its export. Jackson adds 33 times the second four bytes to the first. */
+    @Test
+    void shouldReadNamesThatWereChosenToShareAHash() throws IOException {
+        List<String> fields = new ArrayList<>();
+        for (int tried = 0; fields.size() < 600; tried++) {
+            int first = ByteBuffer.wrap(
+                            "%4s".formatted(Integer.toString(tried, 36)).getBytes(StandardCharsets.UTF_8))
+                    .getInt();
+            int mixed = first + (first >>> 15);
+            mixed ^= mixed >>> 9;
+            int second = (0x12345678 - mixed) * 0x3e0f83e1; // the inverse of 33
+            String name = new String(
+                    ByteBuffer.allocate(8).putInt(first).putInt(second).array(), StandardCharsets.ISO_8859_1);
+            if (name.matches("[ !#-\\[\\]-~]*")) {
+                fields.add('"' + name + "\":0");
+            }
+        }
+        assertEquals("7", rows("{" + String.join(",", fields) + "}\n7").getLast());
     }
 
     @Test

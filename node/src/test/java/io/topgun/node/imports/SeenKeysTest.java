@@ -20,6 +20,14 @@ class SeenKeysTest {
         assertFalse(seen.isFull());
     }
 
+    /** Their Murmur3 is the same: who makes an entry under the first would have the second left out when an export is put back. */
+    @Test
+    void shouldTellKeysApartThatWereChosenToShareAHash() {
+        SeenKeys seen = new SeenKeys(10);
+        assertTrue(seen.add("6>~O*Hfe1@h:c16Q"));
+        assertTrue(seen.add("task-4711"));
+    }
+
     @Test
     void shouldForgetWhatIsBehindItsBound() {
         SeenKeys seen = new SeenKeys(2);
