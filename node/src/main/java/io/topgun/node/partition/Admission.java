@@ -130,7 +130,7 @@ final class Admission {
                     bytes = 0;
                 }
                 changes.getLast().add(new Entry(at.map(), at.key(), entry.delta));
-                bytes += entry.state == null ? 0 : Bounds.approximateBytes(at.key(), entry.state);
+                bytes += entry.state == null ? 0 : Bounds.wholeBytes(at.key(), entry.state);
                 entry.delta = null;
             }
         }

@@ -217,6 +217,23 @@ class BoundsTest {
         assertEquals(refused.size() + 1, refused(withOthers).size(), "of other entries the large one only");
     }
 
+    /** Names that no other entry has may take 25 times what they are reckoned at, and a Java client takes no message of over 16 MiB. */
+    @Test
+    void shouldCountTheNamesOfFieldsForTheSizeOfAChange() {
+        Op[] small = new Op[100];
+        for (int i = 0; i < small.length; i++) {
+            int entry = i;
+            String[] names = IntStream.range(0, 1_000)
+                    .mapToObj(field -> "%03d%04d".formatted(entry, field) + "\u4e00".repeat(57))
+                    .toArray(String[]::new);
+            Cell object = FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, names, new byte[names.length]);
+            state.apply(merged("m", "k" + i, object));
+            small[i] = op(i, "k" + i, update(2, "n", ONE));
+        }
+        int most = decide(small).changes().stream().mapToInt(List::size).max().orElseThrow();
+        assertEquals(15, most, "of 190 kB each");
+    }
+
     private static CounterCell shares(int count, long plus) {
         long[] times = new long[count];
         String[] writers = new String[count];
