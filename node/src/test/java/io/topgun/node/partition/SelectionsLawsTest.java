@@ -154,21 +154,6 @@ class SelectionsLawsTest {
                 .ofMaxSize(60);
     }
 
-    /** The greater bytes win, so a removal of the field under that stamp would not: the entry would stay whoever deletes it. */
-    @Example
-    void anEntryLeavesThoughItsWriterUsesAStampTwice() {
-        Stamp stamp = Stamp.of(Histories.EPOCH + 1, 0, "w");
-        String[] names = {"f"};
-        clientsHaveWhatIsSelected(List.of(
-                new Moment(Optional.empty(), 0),
-                writing(FieldsCell.set(stamp, Life.FOREVER, names, new byte[] {1})),
-                writing(FieldsCell.update(stamp, names, new byte[] {2}))));
-    }
-
-    private static Moment writing(Cell delta) {
-        return new Moment(Optional.of(new Histories.Step.Batch(List.of(new Op(0, "a", "k1", delta)))), 0);
-    }
-
     @Tag("slow")
     @Property(tries = 3_000)
     void soItIsWithManyMoreMoments(@ForAll("moments") List<Moment> moments) {
@@ -185,5 +170,20 @@ class SelectionsLawsTest {
                             () -> readers.clients.get(moment.client()).turn());
             readers.clients.forEach(Client::check);
         }
+    }
+
+    /** The greater bytes win, so a removal of the field under that stamp would not: the entry would stay whoever deletes it. */
+    @Example
+    void anEntryLeavesThoughItsWriterUsesAStampTwice() {
+        Stamp stamp = Stamp.of(Histories.EPOCH + 1, 0, "w");
+        String[] names = {"f"};
+        clientsHaveWhatIsSelected(List.of(
+                new Moment(Optional.empty(), 0),
+                writing(FieldsCell.set(stamp, Life.FOREVER, names, new byte[] {1})),
+                writing(FieldsCell.update(stamp, names, new byte[] {2}))));
+    }
+
+    private static Moment writing(Cell delta) {
+        return new Moment(Optional.of(new Histories.Step.Batch(List.of(new Op(0, "a", "k1", delta)))), 0);
     }
 }

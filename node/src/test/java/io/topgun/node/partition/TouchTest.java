@@ -88,7 +88,7 @@ class TouchTest {
         Cell handedOver =
                 object(200).merge(FieldsCell.update(Stamp.of(250, 0, "w"), new String[] {"a"}, new byte[] {2}));
         Cell touched = object(200).merge(touch(200, 300));
-        assertEquals(List.of(handedOver.merge(touched)), SelectionsTest.told("m?{\"a\":2}", handedOver, touched));
+        assertEquals(List.of(handedOver.merge(touched)), NewOwnerTest.told("m?{\"a\":2}", handedOver, touched));
     }
 
     @Test

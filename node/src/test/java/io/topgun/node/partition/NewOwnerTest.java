@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What Ada is told of an entry that was Bob's, and has been cleared and given to her. */
-class SelectionsTest {
+class NewOwnerTest {
     private static final FieldsCell BOBS = FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[0], new byte[0])
             .merge(update(2, "owner", "bob"))
             .merge(update(2, "secret", "his"));
