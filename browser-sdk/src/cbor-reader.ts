@@ -8,13 +8,12 @@ export class CborReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
   readonly limits: Limits;
-  #at: number;
+  #at = 0;
 
   constructor(bytes: Uint8Array, limits: Limits = DEFAULT_LIMITS) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.limits = limits;
-    this.#at = 0;
   }
 
   get position(): number {
@@ -108,7 +107,7 @@ export class CborReader {
 
   /** Passes over one item that need only be well-formed, as a later version may send it. */
   skip(): void {
-    if (this.#skip(SKIP_DEPTH_MAX)) throw malformed('a break out of place');
+    this.#skipItem(SKIP_DEPTH_MAX);
   }
 
   #value(depth: number): Value {
@@ -191,13 +190,13 @@ export class CborReader {
     } else if (major >= 4 && major <= 6) {
       const items = major === 4 ? argument : major === 5 ? 2 * argument : 1;
       this.#need(items);
-      for (let i = 0; i < items; i++) this.#skipInside(depthLeft);
+      for (let i = 0; i < items; i++) this.#skipItem(depthLeft - 1);
     } else if (first === 0xf8 && argument < 32) throw malformed('reserved bits');
     return false;
   }
 
-  #skipInside(depthLeft: number): void {
-    if (this.#skip(depthLeft - 1)) throw malformed('a break out of place');
+  #skipItem(depthLeft: number): void {
+    if (this.#skip(depthLeft)) throw malformed('a break out of place');
   }
 
   #skipIndefinite(major: number, depthLeft: number): boolean {
@@ -207,11 +206,11 @@ export class CborReader {
       while (!this.#takeByte(0xff)) {
         const chunk = this.#bytes[this.#at] ?? 0;
         if (chunk >> 5 !== major || (chunk & 0x1f) === INDEFINITE) throw malformed('reserved bits');
-        this.#skipInside(depthLeft);
+        this.#skipItem(depthLeft - 1);
       }
       return false;
     }
-    while (!this.#skip(depthLeft - 1)) if (major === 5) this.#skipInside(depthLeft);
+    while (!this.#skip(depthLeft - 1)) if (major === 5) this.#skipItem(depthLeft - 1);
     return false;
   }
 
@@ -233,8 +232,7 @@ export class CborReader {
 
   #take(length: number): Uint8Array<ArrayBuffer> {
     this.#need(length);
-    const slice = new Uint8Array(length);
-    slice.set(this.#bytes.subarray(this.#at, this.#at + length));
+    const slice = new Uint8Array(this.#bytes.subarray(this.#at, this.#at + length));
     this.#at += length;
     return slice;
   }

@@ -103,8 +103,7 @@ export class Checkpoints {
 
   async #commit(atOnce: boolean): Promise<void> {
     const store = await this.#settings.store;
-    const settled = this.#settled;
-    this.#settled = [];
+    const settled = this.#settled.splice(0);
     const dirty = this.#dirty();
     if (settled.length === 0 && dirty.length === 0) return;
     try {

@@ -133,23 +133,24 @@ export class TopGunClient implements Client {
       if (this.#rejectedListeners.size > 0 || rejection.code === 'FORGOTTEN') return;
       warn(`${item.map}/${item.key} is refused: ${rejection.code}: ${rejection.text}`);
     };
-    this.#checkpoints = new Checkpoints({
-      store: this.#storage.store,
-      replicas: () => this.#maps.all(),
+    const common = {
       clock: this.#clock,
+      store: this.#storage.store,
       keepsCells: () => this.#storage.isLasting,
+      limits,
+      replicasOf,
+    };
+    this.#checkpoints = new Checkpoints({
+      ...common,
+      replicas: () => this.#maps.all(),
       isLive: () => this.#link.state === 'live',
       onError: (error) => this.#connection.failStorage(error),
     });
     this.#subscriptions = new Subscriptions(this.#clock, send);
-    this.#otherTabs = new OtherTabs({ clock: this.#clock, limits, replicasOf });
+    this.#otherTabs = new OtherTabs(common);
     this.#sender = new Sender({
-      clock: this.#clock,
-      store: this.#storage.store,
-      keepsCells: () => this.#storage.isLasting,
+      ...common,
       ack: this.#ack,
-      limits,
-      replicasOf,
       otherTabs: this.#otherTabs,
       send,
       settled: (op) => this.#checkpoints.settle(op),
@@ -159,9 +160,7 @@ export class TopGunClient implements Client {
     });
     this.#writes = new Writes(this.#clock, this.#sender, limits, rejected);
     this.#maps = new OpenMaps({
-      clock: this.#clock,
-      store: this.#storage.store,
-      limits,
+      ...common,
       sender: this.#sender,
       writes: this.#writes,
       otherTabs: this.#otherTabs,

@@ -47,15 +47,9 @@ export class HybridClock {
 
   next(): Stamp {
     const now = this.nowMs();
-    if (now > this.#ms) {
-      this.#ms = now;
-      this.#counter = 0;
-    } else if (this.#counter === COUNTER_MAX) {
-      this.#ms++;
-      this.#counter = 0;
-    } else {
-      this.#counter++;
-    }
+    if (now > this.#ms) this.#advance(now, 0);
+    else if (this.#counter === COUNTER_MAX) this.#advance(this.#ms + 1, 0);
+    else this.#counter++;
     return { ms: this.#ms, counter: this.#counter, writer: this.writer };
   }
 

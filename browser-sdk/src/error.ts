@@ -1,3 +1,5 @@
+import type { Rejection } from './api.ts';
+
 /** The codes of PROTOCOL section 6. */
 const WIRE_CODES = [
   'INVALID_MAP_NAME',
@@ -60,6 +62,10 @@ export function invalidValue(text: string): TopGunError {
 
 export function storageFailed(cause: unknown): TopGunError {
   return new TopGunError('STORAGE_FAILED', String(cause));
+}
+
+export function rejectionOf({ code, message }: TopGunError): Rejection {
+  return { ok: false, code, text: message };
 }
 
 export function isWireCode(code: string): code is WireCode {

@@ -40,7 +40,7 @@ export class OtherTabs {
   /** What the others know of this one. */
   readonly #told: Map<string, PendingOp> = new Map();
   readonly #shown: Map<string, PendingOp> = new Map();
-  #settled: Settled[] = [];
+  readonly #settled: Settled[] = [];
   #channel: BroadcastChannel | undefined;
 
   constructor(settings: OtherTabsSettings) {
@@ -79,18 +79,15 @@ export class OtherTabs {
   settle({ name }: PendingOp, isConfirmed: boolean): void {
     if (!this.#told.delete(keyOf(name))) return;
     this.#drop(name, isConfirmed);
-    if (this.#settled.length === 0) queueMicrotask(() => this.#saySettled());
+    if (this.#settled.length === 0) {
+      queueMicrotask(() => this.#say({ settled: this.#settled.splice(0) }));
+    }
     this.#settled.push({ ...name, isConfirmed });
   }
 
   /** What is shown here under these names; also of what this tab has taken over since. */
   shownOf(names: readonly OpName[]): PendingOp[] {
     return names.flatMap((name) => this.#shown.get(keyOf(name)) ?? []);
-  }
-
-  #saySettled(): void {
-    this.#say({ settled: this.#settled });
-    this.#settled = [];
   }
 
   #say(word: Partial<Word>): void {

@@ -10,13 +10,13 @@ export class PartitionSet {
   }
 
   add(partition: number): void {
-    if (this.#has[partition] === 1) return;
+    if (this.has(partition)) return;
     this.#has[partition] = 1;
     this.size++;
   }
 
   delete(partition: number): void {
-    if (this.#has[partition] !== 1) return;
+    if (!this.has(partition)) return;
     this.#has[partition] = 0;
     this.size--;
   }

@@ -301,7 +301,7 @@ export class Repair {
   /** Replaces a confirmed cell by what an answer says, and by what came live. */
   #set(key: string, cell: Cell | undefined): void {
     const live = this.#since.get(key);
-    const now = live !== undefined && cell !== undefined ? join(cell, live) : (live ?? cell);
+    const now = live ? join(cell, live) : cell;
     const before = this.#slice.cells.get(key);
     // Also for the same replica: another one may have taken what was counted.
     this.#receding.closeShares(this.#replica, before, now);

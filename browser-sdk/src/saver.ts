@@ -1,7 +1,8 @@
-import { TopGunError } from './error.ts';
+import type { LocalResult } from './api.ts';
+import { rejectionOf, storageFailed, type TopGunError } from './error.ts';
 import type { PendingOp } from './outbox.ts';
 import type { Store } from './store.ts';
-import { append, storedOf } from './stored-op.ts';
+import { storedOf } from './stored-op.ts';
 
 /** For what could not be stored, if nothing else is written; twice as long each time, as a store that hangs keeps all tries. */
 const RETRY_MS = 10_000;
@@ -21,7 +22,7 @@ export interface SaverListener {
 export class Saver {
   readonly #store: Promise<Store>;
   readonly #listener: SaverListener;
-  #waiting: PendingOp[] = [];
+  readonly #waiting: PendingOp[] = [];
   /** What could not be stored, to be tried again with what comes next. */
   readonly #failed: Set<PendingOp> = new Set();
   #isRunning = false;
@@ -65,8 +66,7 @@ export class Saver {
     const store = await this.#store;
     // Once though nothing waits: what has failed may fit by now.
     do {
-      const ops = this.#waiting;
-      this.#waiting = [];
+      const ops = this.#waiting.splice(0);
       const isStored = ops.length > 0 && (await this.#append(store, ops));
       if (isStored || ops.length === 0) await this.#tryAgain(store, isStored);
     } while (this.#waiting.length > 0);
@@ -84,10 +84,14 @@ export class Saver {
 
   async #append(store: Store, ops: PendingOp[]): Promise<boolean> {
     const stored = ops.map(storedOf);
-    const result = await append(store, stored);
-    if (!result.ok) {
+    let result: LocalResult = { ok: true };
+    try {
+      await store.append(stored);
+    } catch (cause) {
+      const error = storageFailed(cause);
+      result = rejectionOf(error);
       for (const op of ops) if (this.#listener.isPending(op)) this.#failed.add(op);
-      this.#listener.onError(new TopGunError(result.code, result.text));
+      this.#listener.onError(error);
     }
     for (const op of ops) op.settleLocal(result);
     // What was changed meanwhile waits until that is stored, or the next tab would send both.

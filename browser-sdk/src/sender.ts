@@ -3,7 +3,7 @@ import { Bases, entryOf } from './bases.ts';
 import { blockOf } from './block-codec.ts';
 import { encodeCanonical } from './cell-writer.ts';
 import { wholeOf } from './delta.ts';
-import { TopGunError } from './error.ts';
+import { rejectionOf, TopGunError } from './error.ts';
 import { type Ack, type Level, runsOf, type Welcome } from './message.ts';
 import { type NewOp, pending } from './new-op.ts';
 import { LEVELS } from './options.ts';
@@ -79,10 +79,7 @@ export class Sender {
   /** Shows the delta in its map, keeps it, sends it. */
   submit(made: NewOp): Omit<Write, 'id'> {
     const [op, write] = pending(made, false);
-    if (frameBytesOf(op) > this.#opBytesMax) {
-      const { code, text } = tooLarge(this.#opBytesMax);
-      throw new TopGunError(code, text);
-    }
+    if (frameBytesOf(op) > this.#opBytesMax) throw tooLarge(this.#opBytesMax);
     this.#saver.save(op);
     this.#take(op); // last, as who is told may write behind it
     return write;
@@ -147,7 +144,9 @@ export class Sender {
     this.#level = this.#settings.ack ?? welcome.defaultLevel;
     this.#highestLevel = welcome.highestLevel;
     for (const op of [...this.outbox.all()]) {
-      if (frameBytesOf(op) > this.#opBytesMax) this.#finish(op, false, tooLarge(this.#opBytesMax));
+      if (frameBytesOf(op) > this.#opBytesMax) {
+        this.#finish(op, rejectionOf(tooLarge(this.#opBytesMax)));
+      }
     }
     this.#restampFuture(welcome.serverMs);
     this.#settings.changed();
@@ -228,12 +227,12 @@ export class Sender {
   }
 
   /** Gives up what is pending. */
-  forget({ code, message: text }: TopGunError): void {
-    const rejection: Rejection = { ok: false, code, text };
+  forget(error: TopGunError): void {
+    const rejection = rejectionOf(error);
     for (const op of [...this.outbox.all()]) {
       op.settleLocal(rejection);
       for (const replica of this.#settings.replicasOf(op.map)) replica.rollBack();
-      this.#finish(op, false, rejection);
+      this.#finish(op, rejection);
     }
   }
 
@@ -300,7 +299,7 @@ export class Sender {
     }
     if (level >= this.#level) {
       const name = LEVELS[level - 1] as AckLevel;
-      for (const op of ops) this.#finish(op, true, { ok: true, level: name, stamp: op.stamp });
+      for (const op of ops) this.#finish(op, { ok: true, level: name, stamp: op.stamp });
     } else if (this.#level <= this.#highestLevel) {
       this.#postponed.repeat(ops);
     } else {
@@ -329,13 +328,13 @@ export class Sender {
     for (const op of gone) this.outbox.remove(op);
     this.#recut([...wholes, ...uncount(new Set(gone), this.outbox.all())]);
     // Last: who is told may write at once, and goes on from what is shown.
-    for (const op of gone) this.#finish(op, false, refused.get(op) as Rejection);
+    for (const op of gone) this.#finish(op, refused.get(op) as Rejection);
   }
 
-  #finish(op: PendingOp, isConfirmed: boolean, result: ServerResult): void {
-    if (isConfirmed) this.#settings.clock.observe(op.stamp.ms, op.stamp.counter);
-    if (!result.ok && result.code === 'FORBIDDEN') this.#readOnly.add(entryOf(op));
-    this.#drop(op, isConfirmed);
+  #finish(op: PendingOp, result: ServerResult): void {
+    if (result.ok) this.#settings.clock.observe(op.stamp.ms, op.stamp.counter);
+    else if (result.code === 'FORBIDDEN') this.#readOnly.add(entryOf(op));
+    this.#drop(op, result.ok);
     op.settleServer(result);
     if (result.ok || op.isQuiet) return;
     if (result.code !== 'FORGOTTEN') this.#saver.save(voided(op));
@@ -379,7 +378,7 @@ export class Sender {
     if (this.#isAhead) return;
     const moved = restampAll([...this.outbox.all()], clock, limitMs);
     this.#recut(moved.filter((op) => !isOrphan(op)));
-    for (const op of moved.filter(isOrphan)) this.#finish(op, false, STALE);
+    for (const op of moved.filter(isOrphan)) this.#finish(op, STALE);
   }
 
   /** Shows, stores and then sends operations whose cells were changed. */
@@ -393,6 +392,6 @@ export class Sender {
   }
 }
 
-function tooLarge(bytesMax: number): Rejection {
-  return { ok: false, code: 'VALUE_TOO_LARGE', text: `more than ${bytesMax} bytes` };
+function tooLarge(bytesMax: number): TopGunError {
+  return new TopGunError('VALUE_TOO_LARGE', `more than ${bytesMax} bytes`);
 }

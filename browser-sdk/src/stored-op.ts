@@ -1,4 +1,4 @@
-import type { LocalResult, Rejection, ServerResult } from './api.ts';
+import type { Rejection, ServerResult } from './api.ts';
 import { CborReader } from './cbor-reader.ts';
 import { decodeCanonical } from './cell-reader.ts';
 import { Deferred } from './deferred.ts';
@@ -6,18 +6,9 @@ import { stampOfDelta } from './delta.ts';
 import { TopGunError } from './error.ts';
 import { KEPT_LIMITS } from './limits.ts';
 import type { PendingOp } from './outbox.ts';
-import type { Store, StoredOp } from './store.ts';
+import type { StoredOp } from './store.ts';
 
 /* Between the outbox and its records in a store. */
-
-export async function append(store: Store, ops: readonly StoredOp[]): Promise<LocalResult> {
-  try {
-    await store.append(ops);
-    return { ok: true };
-  } catch (error) {
-    return { ok: false, code: 'STORAGE_FAILED', text: String(error) };
-  }
-}
 
 export function storedOf(op: PendingOp): StoredOp {
   const { name, map, key, bytes, at, by, isDone, isQuiet } = op;

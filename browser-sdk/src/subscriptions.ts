@@ -46,7 +46,7 @@ export class Subscriptions {
   readonly #plan: RepairPlan;
   readonly #receding: Receding;
   readonly #subscriptions: Map<number, Subscription> = new Map();
-  readonly #byMap: Map<string, Replica> = new Map();
+  readonly #byMap: Map<string, Subscription> = new Map();
   /** The stores that this connection has named. */
   readonly #stores: Map<number, { storeId: string; incarnation: number }> = new Map();
   /**
@@ -74,14 +74,14 @@ export class Subscriptions {
     const subId = this.#nextSubId++;
     const subscription = { subId, replica, repairs: new Map(), isSent: false };
     this.#subscriptions.set(subId, subscription);
-    this.#byMap.set(replica.name, replica);
+    this.#byMap.set(replica.name, subscription);
     replica.lags = this.#receding.lags;
     if (this.#isLive) this.#send([subscribe(subscription)]);
   }
 
   /** Lets go of a replica. What still comes for it is nobody's. */
   remove(replica: Replica): void {
-    const subscription = [...this.#subscriptions.values()].find((it) => it.replica === replica);
+    const subscription = this.#byMap.get(replica.name);
     if (subscription === undefined) return;
     const { subId, repairs } = subscription;
     for (const repair of repairs.values()) repair.cancel();
@@ -168,7 +168,7 @@ export class Subscriptions {
 
   #onLag(lags: boolean): void {
     this.#receding.lags = lags;
-    for (const replica of this.#byMap.values()) replica.lags = lags;
+    for (const { replica } of this.#subscriptions.values()) replica.lags = lags;
   }
 
   #onSnapshot({ subId, partition, ref, seq, more, block, frontierMs }: Snapshot): void {
@@ -313,7 +313,7 @@ export class Subscriptions {
     for (const entry of block.entries) {
       if (entry.map !== name) {
         name = entry.map;
-        replica = this.#byMap.get(name);
+        replica = this.#byMap.get(name)?.replica;
         const slice = replica?.slices[partition];
         // What comes from another store, before that is compared, may be more than the one of the position has.
         if (slice?.position && slice.position.storeId !== position.storeId) {

@@ -2,7 +2,7 @@ import type { RejectedWrite, Rejection, ServerResult, Write } from './api.ts';
 import { type Cell, isVisible } from './cell.ts';
 import type { HybridClock } from './clock.ts';
 import { touchDelta } from './delta.ts';
-import { invalidValue, TopGunError } from './error.ts';
+import { invalidValue, rejectionOf, TopGunError } from './error.ts';
 import { isKey, type Limits } from './limits.ts';
 import type { PendingOp } from './outbox.ts';
 import type { Replica } from './replica.ts';
@@ -115,7 +115,7 @@ export class Writes {
       return this.#sender.submit({ id, map: replica.map, key, cell: delta, stamp, by });
     } catch (error) {
       if (!(error instanceof TopGunError)) throw error;
-      const rejection: Rejection = { ok: false, code: error.code, text: error.message };
+      const rejection = rejectionOf(error);
       const item = { id, map: replica.map, key, state: 'unsent', at: stamp.ms } as const;
       if (!this.#isTelling) {
         this.#isTelling = true;
