@@ -18,6 +18,7 @@ import type { Writes } from './writes.ts';
 export interface OpenMapsSettings {
   readonly clock: HybridClock;
   readonly store: Promise<Store>;
+  readonly keepsCells: () => boolean;
   readonly limits: () => Limits;
   readonly sender: Sender;
   readonly writes: Writes;
@@ -38,8 +39,8 @@ export class OpenMaps {
   readonly #settings: OpenMapsSettings;
   readonly #replicas: Map<string, Replica> = new Map();
   readonly #handles: Map<Replica, unknown> = new Map();
-  /** To be let go of once nothing of them is unsent. */
-  readonly #leaving: Set<string> = new Set();
+  /** To be let go of once nothing of them is unsent; with an id, nothing that was written before that. */
+  readonly #leaving: Map<string, number | undefined> = new Map();
   /** What was let go of, until it is saved. */
   readonly #saving: Map<string, Promise<unknown>> = new Map();
   readonly #closedShares: Set<string> = new Set();
@@ -83,21 +84,26 @@ export class OpenMaps {
   }
 
   release(name: string): boolean {
-    if (!this.#replicas.has(name)) return false;
-    this.#leaving.add(name);
+    const { sender, keepsCells } = this.#settings;
+    const replica = this.#replicas.get(name);
+    if (!replica) return false;
+    // A selection that is not stored has no use for later writes, and a busy map always has some.
+    this.#leaving.set(name, replica.part && !keepsCells() ? sender.nextId() : undefined);
     // Not at once: React ends the subscriptions of a view one by one, and begins them again when it checks an application.
     queueMicrotask(() => this.releaseSent([name]));
     return true;
   }
 
   /** Lets go of what waited for its writes. */
-  releaseSent(names: Iterable<string> = this.#leaving): void {
+  releaseSent(names: Iterable<string> = this.#leaving.keys()): void {
     const { sender, writes } = this.#settings;
     for (const name of names) {
       if (!this.#leaving.has(name)) continue;
       const replica = this.#replicas.get(name);
       const isUnused = replica && !replica.isWatched;
-      if (isUnused && (sender.outbox.concerns(replica.map) || writes.waitsFor(replica))) continue;
+      const beforeId = this.#leaving.get(name);
+      if (isUnused && (sender.outbox.concerns(replica.map, beforeId) || writes.waitsFor(replica)))
+        continue;
       this.#leaving.delete(name);
       if (isUnused) this.#letGo(replica);
     }

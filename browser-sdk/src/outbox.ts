@@ -103,9 +103,11 @@ export class OutboxState {
     this.#count(op.map, 1);
   }
 
-  /** Whether it has an operation of a map. */
-  concerns(map: string): boolean {
-    return this.#counts.has(map);
+  /** Whether it has an operation of a map, or one that was made before some id was given out. */
+  concerns(map: string, beforeId?: number): boolean {
+    if (!beforeId) return this.#counts.has(map);
+    for (const op of this.#ops.values()) if (op.map === map && op.id < beforeId) return true;
+    return false;
   }
 
   #count(map: string, more: number): void {

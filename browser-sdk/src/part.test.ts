@@ -41,8 +41,10 @@ function sendChunk(map: string, key: string, cell: Cell): void {
 }
 
 /** Two columns of a board, with one card in the first, and no connection. */
-async function openBoard(): Promise<[TopGunClient, LiveMap<Card>, LiveMap<Card>]> {
-  const client = await live(connect());
+async function openBoard(
+  storage: MemoryStore | 'memory' = 'memory',
+): Promise<[TopGunClient, LiveMap<Card>, LiveMap<Card>]> {
+  const client = await live(connect({ storage }));
   const [todo, doing] = [column(client, 'todo'), column(client, 'doing')];
   await Promise.all([todo.synced, doing.synced]);
   peer.change(1, { map: todo.name, key: 'a', cell: set(1, MILK) });
@@ -157,11 +159,24 @@ describe('a selection of a map', () => {
   });
 
   it('is not let go of before what is written to its map is sent', async () => {
-    const [client, todo, doing] = await openBoard();
-    todo.update('a', { list: 'doing' });
+    const [client, todo, doing] = await openBoard(new MemoryStore());
     client.release(doing.name);
+    todo.update('a', { list: 'doing' });
     await Promise.resolve();
     expect(column(client, 'doing')).toBe(doing);
+  });
+
+  it('waits only for what was written before its release where nothing is kept', async () => {
+    const [client, todo, doing] = await openBoard();
+    const moved = todo.update('a', { list: 'doing' });
+    client.release(todo.name);
+    await Promise.resolve();
+    peer.script = (message) => (message.type === 'OPS' && message.runs[0] !== moved.id ? [] : null);
+    client.connection.subscribe(({ state }) => state === 'live' && doing.set('b', MILK)); // never answered
+    client.connection.resume();
+    await moved.server;
+    expect(doing.get('a')).toEqual({ ...MILK, list: 'doing' }); // of which only the other one had the text
+    await until('it is let go of', () => peer.of('UNSUBSCRIBE').length === 1);
   });
 });
 
