@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
+import type { LocalResult } from './api.ts';
 import { Deferred } from './deferred.ts';
 import { MemoryStore } from './memory-store.ts';
 import type { StoredOp } from './store.ts';
@@ -35,6 +36,28 @@ describe('a write that is refused', () => {
     await client.close();
     const [writer = ''] = await storage.writers();
     expect(await storage.readOps(writer)).toMatchObject([{ id: 2 }]);
+  });
+
+  it('leaves the room that a disk still has to what a listener writes', async () => {
+    class Filled extends MemoryStore {
+      room = Infinity;
+      override async append(ops: readonly StoredOp[]): Promise<void> {
+        if (ops.some(({ cell }) => cell.length > this.room)) throw new Error('the disk is full');
+        await super.append(ops);
+      }
+    }
+    const storage = new Filled();
+    const client = await live(connect({ storage }));
+    const notes = client.getMap('notes');
+    const kept = new Deferred<LocalResult>();
+    client.outbox.onRejected(() => {
+      client.connection.pause();
+      kept.resolve(notes.set('b', 'short').local);
+    });
+    peer.script = (message) => (message.type === 'OPS' ? [peer.refuse(message, 'STALE')] : null);
+    await notes.set('a', 'x'.repeat(50_000)).local;
+    storage.room = 1_000;
+    expect(await kept.promise).toEqual({ ok: true });
   });
 
   it('is not stored again where all is forgotten', async () => {

@@ -1,4 +1,6 @@
 import type { Cell } from './cell.ts';
+import { encodeCanonical } from './cell-writer.ts';
+import { deleteDelta } from './delta.ts';
 import { join, touchesNothing } from './join.ts';
 import type { PendingOp } from './outbox.ts';
 import { partitionOf } from './partition.ts';
@@ -92,10 +94,11 @@ export class Strays {
 
 /**
  * What is stored over a refused operation until a checkpoint deletes it: one that is done, and too old to be merged by any clock. So it goes
- * no later than what a listener writes in its place is stored, or the next page would tell of it again.
+ * no later than what a listener writes in its place is stored, or the next page would tell of it again. Its cell is small, as both are stored or neither.
  */
 export function voided(op: PendingOp): PendingOp {
-  return { ...op, isDone: true, at: -2 * KEPT_MS };
+  const bytes = encodeCanonical(op.key, deleteDelta('value', op.stamp));
+  return { ...op, bytes, isDone: true, at: -2 * KEPT_MS };
 }
 
 function areLoaded(replicas: readonly Replica[]): boolean {
