@@ -29,7 +29,7 @@ describe('what the server has taken of a map that was let go of', () => {
     expect(await keysIn(append.mock.contexts[0] as MemoryStore)).toEqual([]);
   });
 
-  it('is kept up to 5,000 writes, the last ones', async () => {
+  it('is kept up to 5,000 writes', async () => {
     const storage = new MemoryStore();
     const client = await live(connect({ storage }));
     const numbers = await released(client);

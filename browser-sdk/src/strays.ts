@@ -10,7 +10,7 @@ import type { Replica } from './replica.ts';
 const KEPT_MS = 7 * 86_400_000;
 /** Of one that another tab keeps this one does not learn when it is in a slice, and may have been written over there. */
 const BORROWED_MS = 60_000;
-/** Beyond that the oldest go: they only serve a page that has no network. */
+/** Beyond that some go: they only serve a page that has no network. */
 const OPS_MAX = 5_000;
 
 /** Until when an operation is merged, and whether its record is another tab's to delete. */
@@ -22,7 +22,7 @@ type Term = readonly [untilMs: number, isBorrowed?: boolean];
  * taken it keeps as far as it is selected there: another one that was not open learns of it from the server.
  */
 export class Strays {
-  /** The oldest first. */
+  /** As they came, which is not by age where they were taken over. */
   readonly #ops: Map<PendingOp, Term> = new Map();
   readonly #save: (op: PendingOp) => void;
   readonly #settled: (op: PendingOp) => void;
@@ -62,8 +62,8 @@ export class Strays {
   }
 
   #keep(op: PendingOp, term: Term): void {
-    const [oldest = op] = this.#ops.set(op, term).keys();
-    if (this.#ops.size > OPS_MAX) this.#giveUp(oldest);
+    const [first = op] = this.#ops.set(op, term).keys();
+    if (this.#ops.size > OPS_MAX) this.#giveUp(first);
   }
 
   #giveUp(op: PendingOp): void {
