@@ -252,7 +252,8 @@ export interface Client {
   readonly storage: 'opening' | 'indexeddb' | 'memory' | 'custom';
   /**
    * The same handle for the same name, and `where`, until that is released. It is live from the first call on. With a `where` it has a
-   * `name` of its own, for `release`.
+   * `name` of its own, for `release`. An open map takes 130 kB though it is empty, a client has 1,000 at most, and each open selection
+   * slows the writes to its map.
    */
   getMap<T>(name: string, options?: MapOptions<T>): LiveMap<T>;
   /**
@@ -267,6 +268,10 @@ export interface Client {
    * unsent its entries leave the memory, and the server tells no more of it. What the storage has of it stays, of `memory` nothing. The
    * next `getMap` gives a live handle, and one from before is live again once somebody subscribes to it; till then what is written by it is
    * sent, but not known there, not even to its next write, and its `synced` may never resolve. Gives false if it is not open.
+   *
+   * Releases are not counted: one ends the map for every task that has it, whose handle then shows it as it was. Where tasks share a
+   * client each holds the map by `const end = map.subscribe(() => {})`, and calls `end(); client.release(map.name)` in a `finally`.
+   * Subscribe before you read `synced`: that of a released handle may be resolved from before, while the map is loaded anew and empty.
    */
   release(name: string): boolean;
   /** Saves what is in memory, closes the socket, settles every pending write as `CLOSED`. */
