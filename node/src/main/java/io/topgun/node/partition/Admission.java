@@ -215,7 +215,9 @@ final class Admission {
     private Optional<Rejection> decide(Op op, long stampMsMax, Allowed allowed, Pending entry) {
         Cell state = entry.state;
         if (!allowed.isToChange(op, state)) { // first, or another reason would tell what is there
-            return rejection(op, ErrorCode.FORBIDDEN, "no right to write this entry");
+            return Allowed.wasTaken(op, state)
+                    ? Optional.empty()
+                    : rejection(op, ErrorCode.FORBIDDEN, "no right to write this entry");
         }
         if (mergedBytes > MERGED_BYTES_MAX && entry.isLarge(op.key())) {
             return rejection(op, ErrorCode.OVERLOADED, "too many changes of large entries at once");

@@ -7,6 +7,9 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Selection;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,18 @@ public record Allowed(List<Selection> rows, long nowMs) {
     /** Whether it may change an entry that is so: one of its own, or none. */
     boolean isToChange(Op op, @Nullable Cell state) {
         return state == null || isOwn(op, state) || isGone(state) || replaces(op, state);
+    }
+
+    /** Whether it comes again, and the entry has changed hands since it was taken. By a stamp alone, which tells nothing of what is there. */
+    static boolean wasTaken(Op op, @Nullable Cell state) {
+        if (!(op.delta() instanceof FieldsCell change) || !(state instanceof FieldsCell object) || change.isTouch()) {
+            return false;
+        }
+        Optional<Stamp> set = change.base().map(FieldsCell.Base::stamp);
+        return set.isPresent()
+                ? set.equals(object.base().map(FieldsCell.Base::stamp))
+                : IntStream.range(0, object.size())
+                        .anyMatch(field -> Objects.equals(object.ownStamp(field), change.ownStamp(0)));
     }
 
     /**

@@ -138,6 +138,23 @@ class AllowedTest {
         assertEquals(TAKEN, adaAt(ms + 5, touch));
     }
 
+    /** Its answer was lost. Told that it was refused, she would make it once more. */
+    @Test
+    void shouldNotRefuseWhatWasTakenWhenItComesAgainBehindAHandOver() {
+        FieldsCell made = taskOf("ada");
+        FieldsCell changed = update("text", "Buy milk");
+        ada("tasks", "k", made);
+        ada("tasks", "k", changed);
+        state.apply(Histories.merged("tasks", "k", update("owner", "bob")));
+        Cell bobs = state.cell("tasks", "k").orElseThrow();
+
+        assertEquals(TAKEN, ada("tasks", "k", made));
+        assertEquals(TAKEN, ada("tasks", "k", changed));
+        assertEquals(TAKEN, ada("tasks", "k", changed.merge(update("owner", "ada"))), "whatever else it holds");
+        assertEquals(bobs, state.cell("tasks", "k").orElseThrow());
+        assertEquals(FORBIDDEN, ada("tasks", "k", update("text", "Buy milk")));
+    }
+
     /** They would be part of what somebody else makes there. */
     @Test
     void shouldLeaveNothingBehindARemoval() {
