@@ -86,6 +86,17 @@ describe('an entry with an idle time', () => {
     expect(peer.operations.map(({ key }) => key)).toEqual(['a', 'a', 'b']);
   });
 
+  it('is still touched when another write of it was forbidden', async () => {
+    let atMs = Date.now();
+    const map = connect({ now: () => atMs }).getMap<number>('sessions');
+    await map.set('a', 1, { maxIdleMs: 40_000 }).server;
+    peer.script = (it) => (it.type === 'OPS' ? [peer.refuse(it, 'FORBIDDEN')] : null);
+    await map.set('a', 2).server;
+    atMs += 12_000;
+    expect(map.get('a')).toBe(1);
+    await until('it is touched', () => peer.operations.length === 3);
+  });
+
   it('is not touched by listing or asking for it, nor are listeners told of a touch', async () => {
     const { client, turnTo } = offline();
     const map = client.getMap<object>('sessions');

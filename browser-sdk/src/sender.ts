@@ -333,7 +333,7 @@ export class Sender {
 
   #finish(op: PendingOp, result: ServerResult): void {
     if (result.ok) this.#settings.clock.observe(op.stamp.ms, op.stamp.counter);
-    else if (result.code === 'FORBIDDEN') this.#readOnly.add(entryOf(op));
+    else if (op.isQuiet && result.code === 'FORBIDDEN') this.#readOnly.add(entryOf(op));
     this.#drop(op, result.ok);
     op.settleServer(result);
     if (result.ok || op.isQuiet) return;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** The writes that nobody asked for, as an entry with an idle time was read: of each entry the last one. */
 final class Touches {
     private final Map<Entry, PendingOp> last = new HashMap<>();
-    /** What was refused to be written since the last greeting, as there is no right to it: to touch it would be in vain. */
+    /** What was refused to be touched since the last greeting, as there is no right to it: to touch it would be in vain. */
     private final Set<Entry> readOnly = new HashSet<>();
 
     /** An entry of a map, whether it is there or not. */
@@ -73,8 +73,11 @@ final class Touches {
         }
     }
 
+    /** Any operation was forbidden. Only a touch tells that of all: an own entry may not be given away, say. */
     void forbid(PendingOp op) {
-        readOnly.add(Entry.of(op));
+        if (op.equals(last.get(Entry.of(op)))) {
+            readOnly.add(Entry.of(op));
+        }
     }
 
     /** Forgets those of a map, which has no writes that wait. */

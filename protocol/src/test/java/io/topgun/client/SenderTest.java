@@ -360,6 +360,19 @@ class SenderTest {
     }
 
     @Test
+    void shouldGoOnTouchingWhatItMayNotMakeAnythingOf() {
+        goLive(Level.PERSISTED);
+        var unused = sender.submit(
+                replica, "a", stamp -> ValueCell.set(stamp, new byte[] {1}, Life.of(0, DAY_MS, stamp.ms())));
+        accept(Level.PERSISTED, nextOps(), wallMs);
+        write("a", "another's");
+        reject(ErrorCode.FORBIDDEN, nextOps());
+        wallMs += 1_000;
+        sender.touch(replica, "a");
+        assertEquals(1, nextOps().size());
+    }
+
+    @Test
     void shouldSendFramesThatTheServerTakes() {
         for (int i = 0; i < 100; i++) {
             write("k" + i, "x".repeat(1_000));
