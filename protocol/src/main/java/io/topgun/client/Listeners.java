@@ -2,10 +2,11 @@ package io.topgun.client;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Who is told which keys of a map have changed, and who waits for it to be synced. */
@@ -14,7 +15,7 @@ final class Listeners {
 
     private final String map;
     private final List<Consumer<Set<String>>> all = new CopyOnWriteArrayList<>();
-    private final AtomicInteger waits = new AtomicInteger();
+    private final Queue<CompletableFuture<?>> waits = new ConcurrentLinkedQueue<>();
 
     Listeners(String map) {
         this.map = map;
@@ -28,13 +29,18 @@ final class Listeners {
 
     /** Takes note of a wait until its future is done, or cancelled. */
     <T> CompletableFuture<T> await(CompletableFuture<T> wait) {
-        waits.incrementAndGet();
-        var unused = wait.whenComplete((done, failure) -> waits.decrementAndGet());
+        waits.add(wait);
+        var unused = wait.whenComplete((done, failure) -> dropDone());
         return wait;
     }
 
+    /** What the application has hung on a future runs before that is dropped here. */
     boolean isAwaited() {
-        return waits.get() > 0;
+        return waits.stream().anyMatch(wait -> !wait.isDone());
+    }
+
+    private void dropDone() {
+        waits.removeIf(CompletableFuture::isDone);
     }
 
     /** Tells all of some keys, whatever one of them throws. */

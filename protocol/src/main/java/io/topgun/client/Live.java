@@ -55,11 +55,12 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /**
      * Done when the server has sent everything for the first time; fails if it does not serve this map. Until then it keeps the map from
-     * being {@linkplain TopGunClient#release let go of}, so cancel it to give up; but once all nodes were tried in vain it fails by that.
+     * being {@linkplain TopGunClient#release let go of}, so cancel it to give up. It fails, too, if the map was released and all nodes were tried in vain.
      */
     public final CompletableFuture<Void> synced() {
-        CompletableFuture<Void> shared = replica.synced();
-        if (shared.isDone() && !(shared.isCompletedExceptionally() && replica.isReleased())) {
+        Replica now = replica;
+        CompletableFuture<Void> shared = now.synced();
+        if (shared.isDone() && !(shared.isCompletedExceptionally() && now.isReleased())) {
             return shared.copy(); // without a turn: each request may ask
         }
         try {

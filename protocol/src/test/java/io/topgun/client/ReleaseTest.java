@@ -81,6 +81,12 @@ class ReleaseTest {
             peer.send(ClosingTest.BINARY, MessageCodec.encode(new Message.Synced(1)));
             synced.get(10, TimeUnit.SECONDS);
             await().until(() -> own.replica.isReleased());
+
+            LiveMap<Object> again = shared.getMap("m", Object.class);
+            CompletableFuture<Boolean> isLetGo =
+                    again.synced().thenApply(done -> shared.release("m") && again.replica.isReleased());
+            peer.send(ClosingTest.BINARY, MessageCodec.encode(new Message.Synced(2)));
+            assertTrue(isLetGo.get(10, TimeUnit.SECONDS), "at once: a client has a hundred selections at most");
         }
     }
 
