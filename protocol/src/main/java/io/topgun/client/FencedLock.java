@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  *
  * <p>To count alone needs no lock: {@link LiveCounters} lose nothing. What nobody may ever give twice, though a process was held up for
- * longer than its lease, belongs into a store that looks at fences.
+ * longer than its lease, the cluster was split or two of its nodes lost at once, belongs into a store that looks at fences.
  *
  * <p>Unlike the maps, locks need a network, and a majority of the nodes that keep them. A lock is not reentrant: a thread that holds it and
  * acquires it again waits for itself. Each hold takes a thread, and a request every 5 s.
