@@ -125,7 +125,9 @@ record Rule(List<String> parts, boolean mayWrite, Map<String, String> wanted, Ma
         List<Map<String, Object>> rows = List.of(Map.of());
         for (Map.Entry<String, Object> field : where.entrySet()) {
             List<?> values = field.getValue() instanceof String text && isClaim(text)
-                    ? raw(claims, text.substring(1, text.length() - 1)).toList()
+                    ? raw(claims, text.substring(1, text.length() - 1))
+                            .filter(value -> !value.equals("")) // all who lack it would be one
+                            .toList()
                     : List.of(field.getValue());
             rows = rows.stream()
                     .flatMap(row -> values.stream().map(value -> with(row, field.getKey(), value)))

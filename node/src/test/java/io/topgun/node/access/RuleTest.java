@@ -137,6 +137,15 @@ class RuleTest {
         assertEquals(isOpen, rows(where, "write").mayRead(name));
     }
 
+    /** Providers give that for an address which they have not got: all such people would be one owner. */
+    @Test
+    void shouldOpenNoEntriesByAClaimThatIsEmpty() {
+        Rule rule = Rule.of(ConfigFactory.parseString("maps = tasks, may = write, where { owner = \"{email}\" }"));
+        assertEquals(List.of(), rule.rows(Map.of("email", "")));
+        assertEquals(
+                1, rule.rows(Map.of("email", List.of("", "ada@example.org"))).size());
+    }
+
     /** Else a person whose provider names him so would have the entries of others. */
     @Test
     void shouldTakeAClaimAsTheTextThatItIs() {
