@@ -7,9 +7,6 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Selection;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,16 +35,18 @@ public record Allowed(List<Selection> rows, long nowMs) {
         return state == null || isOwn(op, state) || isGone(state) || replaces(op, state);
     }
 
-    /** Whether it comes again, and the entry has changed hands since it was taken. By a stamp alone, which tells nothing of what is there. */
+    /**
+     * Whether it has set or removed the object, and comes again behind a hand-over. That stamp is no secret from who had the entry; those
+     * of the fields would tell which of them were changed since.
+     */
     static boolean wasTaken(Op op, @Nullable Cell state) {
-        if (!(op.delta() instanceof FieldsCell change) || !(state instanceof FieldsCell object) || change.isTouch()) {
-            return false;
-        }
-        Optional<Stamp> set = change.base().map(FieldsCell.Base::stamp);
-        return set.isPresent()
-                ? set.equals(object.base().map(FieldsCell.Base::stamp))
-                : IntStream.range(0, object.size())
-                        .anyMatch(field -> Objects.equals(object.ownStamp(field), change.ownStamp(0)));
+        return op.delta() instanceof FieldsCell change
+                && change.hasBase()
+                && !change.isTouch()
+                && state instanceof FieldsCell object
+                && change.base()
+                        .map(FieldsCell.Base::stamp)
+                        .equals(object.base().map(FieldsCell.Base::stamp));
     }
 
     /**

@@ -149,10 +149,10 @@ class AllowedTest {
         Cell bobs = state.cell("tasks", "k").orElseThrow();
 
         assertEquals(TAKEN, ada("tasks", "k", made));
-        assertEquals(TAKEN, ada("tasks", "k", changed));
-        assertEquals(TAKEN, ada("tasks", "k", changed.merge(update("owner", "ada"))), "whatever else it holds");
+        assertEquals(TAKEN, ada("tasks", "k", made.merge(update("owner", "ada"))), "whatever else it holds");
         assertEquals(bobs, state.cell("tasks", "k").orElseThrow());
-        assertEquals(FORBIDDEN, ada("tasks", "k", update("text", "Buy milk")));
+        assertEquals(FORBIDDEN, ada("tasks", "k", taskOf("ada")));
+        assertEquals(FORBIDDEN, ada("tasks", "k", changed), "or she would learn whether Bob has changed that field");
     }
 
     /** They would be part of what somebody else makes there. */
