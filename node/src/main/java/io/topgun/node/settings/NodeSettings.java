@@ -84,12 +84,21 @@ public record NodeSettings(
 
     /** Pekko ends a phase of the shutdown in its time, and sharding a replica, whatever is still being handed over. */
     private static Config withTimeToLeave(Config config) {
-        Duration leaving = config.getDuration("topgun.cluster.leave-timeout").multipliedBy(12);
-        Duration handing = config.getDuration("topgun.replica.replication.hand-over-timeout");
+        Duration leaving = aDayAtMost(config, "topgun.cluster.leave-timeout").multipliedBy(12);
+        Duration handing = aDayAtMost(config, "topgun.replica.replication.hand-over-timeout");
         String phases = "pekko.coordinated-shutdown.phases.";
         Config timed = withTimeFor(leaving, phases + "before-service-unbind.timeout", config);
         timed = withTimeFor(handing, phases + "cluster-sharding-shutdown-region.timeout", timed);
         return withTimeFor(handing, "pekko.cluster.sharding.handoff-timeout", timed);
+    }
+
+    /** Pekko's timers take 497 days: a shutdown with a longer phase would end at once. */
+    private static Duration aDayAtMost(Config config, String path) {
+        Duration time = config.getDuration(path);
+        if (time.compareTo(Duration.ofDays(1)) > 0) {
+            throw new SettingsException("Invalid setting: " + path + " is more than a day");
+        }
+        return time;
     }
 
     private static Config withTimeFor(Duration needed, String path, Config config) {

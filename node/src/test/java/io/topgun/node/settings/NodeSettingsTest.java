@@ -320,6 +320,12 @@ class NodeSettingsTest {
                 phases.getDuration("cluster-sharding-shutdown-region.timeout").toSeconds() > 60);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"topgun.cluster.leave-timeout", "topgun.replica.replication.hand-over-timeout"})
+    void shouldRefuseATimeToLeaveThatNoTimerTakes(String time) {
+        assertTrue(refusal(time + " = 30 days").contains(time));
+    }
+
     @Test
     void shouldTakeKeysOfPekko() throws IOException {
         assertEquals(
