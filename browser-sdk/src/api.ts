@@ -265,9 +265,10 @@ export interface Client {
   getCounters(name: string): LiveCounters;
   /**
    * Lets go of a map, as when a document is closed, unless somebody is subscribed when the running task ends: once nothing that was
-   * written to it before is unsent its entries leave the memory, and the server tells no more of it. What the storage has of it stays, of `memory` nothing. The
-   * next `getMap` gives a live handle, and one from before is live again once somebody subscribes to it; till then what is written by it is
-   * sent, but not known there, not even to its next write, and its `synced` may never resolve. Gives false if it is not open.
+   * written to it before is unsent its entries leave the memory, and the server tells no more of it. What the storage has of it stays,
+   * of `memory` nothing. The next `getMap` gives a live handle, and one from before is live again once somebody subscribes to it; till
+   * then what is written by it is sent, but not known there, not even to its next write, and its `synced` may never resolve. Gives false
+   * if it is not open.
    *
    * Releases are not counted: one ends the map for every task that has it, whose handle then shows it as it was. Where tasks share a
    * client each holds the map by `const end = map.subscribe(() => {})`, and calls `end(); client.release(map.name)` in a `finally`.

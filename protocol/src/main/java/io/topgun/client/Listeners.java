@@ -34,7 +34,7 @@ final class Listeners {
         return wait;
     }
 
-    /** What the application has hung on a future runs before that is dropped here. */
+    /** One that is done may still be listed: the callbacks of the application run before it is dropped. */
     boolean isAwaited() {
         return waits.stream().anyMatch(wait -> !wait.isDone());
     }

@@ -55,7 +55,8 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /**
      * Done when the server has sent everything for the first time; fails if it does not serve this map. Until then it keeps the map from
-     * being {@linkplain TopGunClient#release let go of}, so cancel it to give up. It fails, too, if the map was released and all nodes were tried in vain.
+     * being {@linkplain TopGunClient#release let go of}, so cancel it to give up. It fails, too, if the map is released meanwhile and
+     * all nodes were tried in vain.
      */
     public final CompletableFuture<Void> synced() {
         Replica now = replica;

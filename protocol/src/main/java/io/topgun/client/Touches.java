@@ -73,7 +73,7 @@ final class Touches {
         }
     }
 
-    /** Any operation was forbidden. Only a touch tells that of all: an own entry may not be given away, say. */
+    /** Any operation was forbidden. Only a touch shows that to touch is in vain: an own entry may just not be given away, say. */
     void forbid(PendingOp op) {
         if (op.equals(last.get(Entry.of(op)))) {
             readOnly.add(Entry.of(op));
