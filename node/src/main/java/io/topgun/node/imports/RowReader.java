@@ -46,10 +46,10 @@ final class RowReader {
         StreamReadConstraints names = StreamReadConstraints.builder()
                 .maxNameLength(StreamReadConstraints.DEFAULT_MAX_STRING_LEN)
                 .build();
+        // Who wrote an entry has chosen its names, perhaps to share a hash.
         this.parser = JsonFactory.builder()
                 .streamReadConstraints(names)
-                .disable(
-                        JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW) // whoever wrote an entry has chosen its names
+                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                 .build()
                 .createParser(in);
     }

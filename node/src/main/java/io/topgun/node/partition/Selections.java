@@ -92,8 +92,7 @@ public final class Selections {
                     Cell merged = Kinds.merge(before.orElseThrow(), change.cell());
                     Cell farewell = Selection.farewell(merged, fields);
                     readers.tell(new Entry(name, change.key(), farewell));
-                    // As where a stamp was used twice. No later change would take the entry from them, not even its
-                    // removal.
+                    // As where a stamp was used twice. Not even its removal would take the entry from them.
                     if (after.isPresent()
                             && HeldFields.of(Kinds.merge(before.orElseThrow(), farewell))
                                     .of(fields)
