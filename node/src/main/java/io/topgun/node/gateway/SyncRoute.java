@@ -93,11 +93,16 @@ public final class SyncRoute {
             }
         }
         List<String> seen = addresses(view, nodes);
-        if (!seen.equals(nodes) || reached != level) {
+        if (!isOut(view, nodes) && (!seen.equals(nodes) || reached != level)) {
             nodes = seen;
             level = reached;
             open.onNodes(seen);
         }
+    }
+
+    /** A node that is downed sees all others go as it ends. Its clients need their addresses just then, and must not settle for one disk. */
+    static boolean isOut(ClusterView view, List<String> before) {
+        return !view.isComplete() && view.nodes().size() < before.size();
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.topgun.node.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeId;
@@ -42,6 +44,16 @@ class SyncRouteTest {
         assertEquals(List.of("http://b"), SyncRoute.addresses(one, both));
         ClusterView all = new ClusterView(own, List.of(leaving("a"), leaving("b")));
         assertEquals(both, SyncRoute.addresses(all, List.of("http://b")));
+    }
+
+    @Test
+    void shouldTellNothingOfTheOthersWhomItSeesGoWhenItIsDowned() {
+        List<String> all = SyncRoute.addresses(view("a", "b", "c"), List.of());
+        ClusterView downed = new ClusterView(new NodeId("a", 1), List.of(leaving("a")), false);
+        assertTrue(SyncRoute.isOut(downed, all));
+        assertFalse(SyncRoute.isOut(view("a"), all), "they have left");
+        ClusterView joining = new ClusterView(new NodeId("a", 1), view("a", "b").nodes(), false);
+        assertFalse(SyncRoute.isOut(joining, List.of()));
     }
 
     private static Level level(Level alone, NodeInfo... others) {
