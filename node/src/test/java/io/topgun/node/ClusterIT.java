@@ -53,7 +53,7 @@ class ClusterIT {
         return start(name, settings + "topgun.cluster.seeds = [\"" + first.joinAddress() + "\"]");
     }
 
-    private static void awaitLive(int replicas, NodeProcess... nodes) {
+    static void awaitLive(int replicas, NodeProcess... nodes) {
         String wanted = "All 271 partitions have " + replicas + " live replicas.";
         for (NodeProcess node : nodes) {
             node.port();

@@ -57,6 +57,7 @@ final class ClientCore implements Connection.Owner {
     private final Sender sender;
     private final Link link;
     private final ClusterReads reads;
+    private final Locks locks;
     private final Map<String, OpenMap> maps = new HashMap<>();
     /** Also of selections, under their names. */
     private final Map<String, Replica> replicas = new HashMap<>();
@@ -85,7 +86,9 @@ final class ClientCore implements Connection.Owner {
         sender = new Sender(clock, settings.ack(), turns, random);
         List<URI> nodes = settings.addresses().stream().map(Addresses::sync).toList();
         link = new Link(new Addresses(nodes, random), this, turns, random, elapsedMs);
-        reads = new ClusterReads(() -> turns.call(link::nodes), settings.token(), turns::outside);
+        Supplier<List<URI>> known = () -> turns.call(link::nodes);
+        reads = new ClusterReads(known, settings.token(), turns::outside, link::move);
+        locks = new Locks(known, settings.token(), turns::outside, LOCK_LEASE_MS);
     }
 
     void open() {
@@ -106,7 +109,7 @@ final class ClientCore implements Connection.Owner {
     }
 
     Locks locks() {
-        return new Locks(() -> turns.call(link::nodes), settings.token(), turns::outside, LOCK_LEASE_MS);
+        return locks;
     }
 
     /** The replica of a map, which is kept in sync from the first call on. A name stands for one kind of map. */
@@ -255,7 +258,7 @@ final class ClientCore implements Connection.Owner {
 
     /** Has a map show an entry as the cluster has it, and gives what is seen then; in one turn, as its replica may become another. */
     CompletableFuture<Optional<Cell>> fetch(Live<?> live, String key) {
-        return reads.read(live.replica.map().name(), key)
+        return reads.read(live.replica.map().name(), key, locks.isAnyHeld())
                 .thenApplyAsync(
                         found -> turns.call(() -> {
                             found.forEach(entry -> receding.showAhead(live.replica, key, entry.cell()));
@@ -328,11 +331,7 @@ final class ClientCore implements Connection.Owner {
         if (behindMs > 0) {
             sender.postdate(behindMs);
         }
-        List<Message> subscribes = subscriptions.goLive();
-        int perFrame = Math.max(1, welcome.limits().frameBytesMax() / SUBSCRIBE_BYTES_MAX);
-        for (int from = 0; from < subscribes.size(); from += perFrame) {
-            link.send(subscribes.subList(from, Math.min(subscribes.size(), from + perFrame)));
-        }
+        link.send(subscriptions.goLive(), Math.max(1, welcome.limits().frameBytesMax() / SUBSCRIBE_BYTES_MAX));
         sender.goLive(welcome);
     }
 

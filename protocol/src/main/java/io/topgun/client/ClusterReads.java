@@ -6,15 +6,18 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Reads of entries as the cluster has them, where what this client holds may be behind. */
@@ -28,23 +31,39 @@ final class ClusterReads {
     /** Each takes a connection, of which nodes and proxies have only so many. */
     private static final int ASKING_MAX = 64;
 
+    private static final int APART = 409;
+
     private final Supplier<List<URI>> nodes;
     private final Optional<Supplier<String>> token;
     private final Executor application;
+    private final BiConsumer<Set<URI>, URI> move;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int asking;
     private final SilentNodes silent = new SilentNodes();
 
-    /** {@code nodes} gives their addresses of {@code /sync}, the best first; {@code application} runs what may wait for a token. */
-    ClusterReads(Supplier<List<URI>> nodes, Optional<Supplier<String>> token, Executor application) {
+    /**
+     * Reads.
+     *
+     * @param nodes gives their addresses of {@code /sync}, the best first
+     * @param application runs what may wait for a token
+     * @param move is told, before a read is done, which nodes are apart from those that give locks, and which one has answered: what is
+     *     written back at the former the next holder would not find
+     */
+    ClusterReads(
+            Supplier<List<URI>> nodes,
+            Optional<Supplier<String>> token,
+            Executor application,
+            BiConsumer<Set<URI>, URI> move) {
+        this.move = move;
         this.nodes = nodes;
         this.token = token;
         this.application = application;
     }
 
-    /** An entry, which is none or one, of the first node that knows it. */
-    CompletableFuture<List<Entry>> read(String map, String key) {
-        String resource = "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key);
+    /** An entry, which is none or one, of the first node that knows it; {@code isLocked}: for who holds a lock. */
+    CompletableFuture<List<Entry>> read(String map, String key, boolean isLocked) {
+        String resource =
+                "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key) + (isLocked ? "&locked" : "");
         return ask(
                         resource,
                         System.nanoTime(),
@@ -68,7 +87,7 @@ final class ClusterReads {
         return leftMs <= 0
                 ? CompletableFuture.failedFuture(ifLate.get())
                 : CompletableFuture.supplyAsync(() -> silent.last(nodes.get()).iterator(), application)
-                        .thenComposeAsync(all -> ask(all, resource), application)
+                        .thenComposeAsync(all -> ask(all, resource, new HashSet<>()), application)
                         .orTimeout(leftMs + ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -98,7 +117,7 @@ final class ClusterReads {
         }
     }
 
-    private CompletableFuture<List<Entry>> ask(Iterator<URI> left, String resource) {
+    private CompletableFuture<List<Entry>> ask(Iterator<URI> left, String resource, Set<URI> apart) {
         URI node = left.next();
         return NodeHttp.send(node, "POST", resource, token.map(Supplier::get))
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
@@ -109,10 +128,22 @@ final class ClusterReads {
                         silent.remove(node);
                     }
                 })
-                .thenApply(ClusterReads::entry)
+                .thenApplyAsync(answer -> heeded(node, answer, apart), application)
                 .exceptionallyComposeAsync(
-                        failure -> left.hasNext() ? ask(left, resource) : CompletableFuture.failedFuture(failure),
+                        failure ->
+                                left.hasNext() ? ask(left, resource, apart) : CompletableFuture.failedFuture(failure),
                         application);
+    }
+
+    private List<Entry> heeded(URI node, NodeHttp.Answer answer, Set<URI> apart) {
+        if (answer.status() == APART) {
+            apart.add(node);
+        }
+        List<Entry> entry = entry(answer);
+        if (!apart.isEmpty()) {
+            move.accept(apart, node);
+        }
+        return entry;
     }
 
     private static List<Entry> entry(NodeHttp.Answer answer) {

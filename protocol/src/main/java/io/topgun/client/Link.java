@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -116,6 +117,20 @@ final class Link implements Connection.Owner {
         return addresses.known();
     }
 
+    /** Goes on at another node, if it is connected to one of some, or tries that; in a turn of its own. */
+    void move(Set<URI> from, URI to) {
+        turns.execute(() -> {
+            if (!closed && from.contains(addresses.current())) {
+                LOG.log(Level.INFO, "{0} is apart from the nodes that give locks", addresses.current());
+                connection.close();
+                live = false;
+                owner.onLost("apart");
+                addresses.turnTo(to);
+                open();
+            }
+        });
+    }
+
     /** Sends as many frames as can be sent now. */
     void drain(Supplier<Optional<Message>> frames) {
         connection.drain(frames);
@@ -124,6 +139,13 @@ final class Link implements Connection.Owner {
     /** Sends messages as one frame. What cannot be sent is lost with the connection. */
     void send(List<? extends Message> messages) {
         connection.send(messages);
+    }
+
+    /** The same in frames of so many messages. */
+    void send(List<? extends Message> messages, int perFrame) {
+        for (int from = 0; from < messages.size(); from += perFrame) {
+            send(messages.subList(from, Math.min(messages.size(), from + perFrame)));
+        }
     }
 
     /** Looks at the time, several times a second. */

@@ -55,6 +55,10 @@ final class Locks implements AutoCloseable {
         return closed;
     }
 
+    boolean isAnyHeld() {
+        return holds.stream().anyMatch(FencedLock.Hold::isHeld);
+    }
+
     LockOwner owner(String lock) {
         return new LockOwner(lock, nodes, silent, token, leaseMs);
     }

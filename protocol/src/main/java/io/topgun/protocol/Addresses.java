@@ -110,6 +110,14 @@ public final class Addresses {
         return untried.isPresent();
     }
 
+    /** Goes on to this one; the current one is tried again behind all others. */
+    public void turnTo(URI node) {
+        isProven = false;
+        tried.clear();
+        tried.add(current);
+        current = node;
+    }
+
     /** The current one has proved good, so when it is lost each of the others may be tried at once. */
     public void settle() {
         tried.clear();

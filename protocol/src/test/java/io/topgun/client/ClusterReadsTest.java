@@ -15,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,9 @@ class ClusterReadsTest {
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
     private final List<URI> nodes =
             new CopyOnWriteArrayList<>(List.of(syncAt(node.getAddress().getPort())));
-    private final ClusterReads reads = new ClusterReads(() -> nodes, Optional.empty(), threads);
+    private final List<Map.Entry<Set<URI>, URI>> moves = new CopyOnWriteArrayList<>();
+    private final ClusterReads reads =
+            new ClusterReads(() -> nodes, Optional.empty(), threads, (from, to) -> moves.add(Map.entry(from, to)));
 
     ClusterReadsTest() throws IOException {
         node.setExecutor(threads);
@@ -78,9 +81,28 @@ class ClusterReadsTest {
 
     private void readAtOnce(int keys) {
         IntStream.range(0, keys)
-                .mapToObj(key -> reads.read("map", "k" + key))
+                .mapToObj(key -> reads.read("map", "k" + key, false))
                 .toList()
                 .forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void shouldMoveWhoHoldsALockFromANodeThatIsApartToTheOneThatAnswers() throws IOException {
+        HttpServer apart = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
+        apart.createContext("/entry", exchange -> {
+            exchange.sendResponseHeaders(exchange.getRequestURI().getQuery().endsWith("&locked") ? 409 : 503, -1);
+            exchange.close();
+        });
+        apart.start();
+        try {
+            nodes.addFirst(syncAt(apart.getAddress().getPort()));
+            reads.read("map", "key", false).join();
+            assertEquals(List.of(), moves);
+            reads.read("map", "key", true).join();
+            assertEquals(List.of(Map.entry(Set.of(nodes.getFirst()), nodes.getLast())), moves);
+        } finally {
+            apart.stop(0);
+        }
     }
 
     @Test
@@ -109,12 +131,12 @@ class ClusterReadsTest {
             }
             return "token";
         };
-        ClusterReads own = new ClusterReads(() -> nodes, Optional.of(token), threads);
+        ClusterReads own = new ClusterReads(() -> nodes, Optional.of(token), threads, (from, to) -> {});
         List<CompletableFuture<List<Entry>>> stuck =
-                Stream.generate(() -> own.read("map", "key")).limit(64).toList();
+                Stream.generate(() -> own.read("map", "key", false)).limit(64).toList();
         stuck.forEach(read -> assertThrows(CompletionException.class, read::join));
 
-        assertEquals(List.of(), own.read("map", "key").join());
+        assertEquals(List.of(), own.read("map", "key", false).join());
         never.release(64);
     }
 
@@ -129,7 +151,7 @@ class ClusterReadsTest {
     void shouldCloseItsConnectionWhenANodeDoesNotAnswer() throws IOException {
         try (ServerSocket halted = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             nodes.addFirst(syncAt(halted.getLocalPort()));
-            var unused = reads.read("map", "key");
+            var unused = reads.read("map", "key", false);
             try (Socket asking = halted.accept()) {
                 asking.setSoTimeout(PATIENCE_MS);
                 assertDoesNotThrow(asking.getInputStream()::readAllBytes);

@@ -145,17 +145,21 @@ public final class HttpRoutes {
     }
 
     private Route entry() {
-        return parameter(
-                "map",
-                map -> parameter(
-                        "key",
-                        key -> onSuccess(
-                                ports.entries().read(map, key),
-                                read -> read.map(entry -> complete(HttpEntities.create(
-                                                ContentTypes.APPLICATION_OCTET_STREAM, BlockCodec.toBytes(entry))))
-                                        .orElseGet(() -> complete(
-                                                StatusCodes.SERVICE_UNAVAILABLE,
-                                                "Ask again: too few replicas of the entry have answered.\n")))));
+        return parameterOptional(
+                "locked",
+                locked -> locked.isPresent() && ports.locks().isApart()
+                        ? complete(StatusCodes.CONFLICT, "This node is apart from those that give locks.\n")
+                        : parameter("map", map -> parameter("key", key -> entry(map, key))));
+    }
+
+    private Route entry(String map, String key) {
+        return onSuccess(
+                ports.entries().read(map, key),
+                read -> read.map(entry -> complete(
+                                HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, BlockCodec.toBytes(entry))))
+                        .orElseGet(() -> complete(
+                                StatusCodes.SERVICE_UNAVAILABLE,
+                                "Ask again: too few replicas of the entry have answered.\n")));
     }
 
     /** The address that a node tells may lead to another one from where it is asked, as by a tunnel or a balancer. */

@@ -4,6 +4,7 @@ import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeInfo;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -114,6 +115,17 @@ public final class Locks {
     /** How many of the nodes that decide are there, as far as this one knows; 0 if it has no part in that itself. */
     public int votersThere() {
         return group.votersThere();
+    }
+
+    /** Whether this node is alone and does not decide: who holds a lock has it from nodes that go on without this one. */
+    public boolean isApart() {
+        try {
+            Optional<Raft> raft = group.raft();
+            return directory.view().nodes().size() == 1
+                    && (raft.isEmpty() || !raft.get().isLeader());
+        } catch (IOException e) {
+            return true; // it ends, or begins again
+        }
     }
 
     /** How many requests to this node nobody has decided in time. */
