@@ -2,10 +2,9 @@ package io.topgun.client;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -15,7 +14,7 @@ final class Listeners {
 
     private final String map;
     private final List<Consumer<Set<String>>> all = new CopyOnWriteArrayList<>();
-    private final Queue<CompletableFuture<?>> waits = new ConcurrentLinkedQueue<>();
+    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
 
     Listeners(String map) {
         this.map = map;
@@ -30,17 +29,13 @@ final class Listeners {
     /** Takes note of a wait until its future is done, or cancelled. */
     <T> CompletableFuture<T> await(CompletableFuture<T> wait) {
         waits.add(wait);
-        var unused = wait.whenComplete((done, failure) -> dropDone());
+        var unused = wait.whenComplete((done, failure) -> waits.remove(wait));
         return wait;
     }
 
     /** One that is done may still be listed: the callbacks of the application run before it is dropped. */
     boolean isAwaited() {
         return waits.stream().anyMatch(wait -> !wait.isDone());
-    }
-
-    private void dropDone() {
-        waits.removeIf(CompletableFuture::isDone);
     }
 
     /** Tells all of some keys, whatever one of them throws. */

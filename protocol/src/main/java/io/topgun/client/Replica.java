@@ -146,8 +146,7 @@ final class Replica {
 
     /** Has the cells and positions of one that was released, as if its connection had been lost. */
     void resume(Replica before) {
-        IntStream.range(0, Partitions.COUNT)
-                .forEach(partition -> slice(partition).resume(before.slice(partition)));
+        IntStream.range(0, Partitions.COUNT).forEach(each -> slice(each).resume(before.slice(each)));
         changed.clear(); // they have been shown all along
     }
 
@@ -377,8 +376,10 @@ final class Replica {
     }
 
     private void change(String key) {
-        changed.add(key);
-        turns.touch(this);
+        if (!released) {
+            changed.add(key);
+            turns.touch(this);
+        }
     }
 
     Listeners listeners() {

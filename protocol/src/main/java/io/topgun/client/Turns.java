@@ -92,9 +92,7 @@ final class Turns implements Executor {
 
     /** Called in a turn that has changed a replica. */
     void touch(Replica replica) {
-        if (!replica.isReleased()) {
-            touched.add(replica);
-        }
+        touched.add(replica);
     }
 
     /** Called in a turn that has let go of a replica. It has no listeners, and is not to be kept for as long as those of others take. */

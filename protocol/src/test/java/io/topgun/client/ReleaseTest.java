@@ -30,14 +30,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Maps that a client lets go of, as a rule one that never connects. */
 class ReleaseTest {
@@ -155,6 +158,30 @@ class ReleaseTest {
         LiveMap<Object> again =
                 new LiveMap<>(client.selection("m", Object.class, Map.of("x", 1)), Object.class, client);
         assertTrue(again.has("a"));
+    }
+
+    /** A service asks with each request whether it is ready, while its node is away. */
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldEndManyWaitsInTimeThatGrowsWithTheirNumber() {
+        Listeners listeners = new Listeners("m");
+        List<CompletableFuture<Void>> waits = Stream.generate(() -> listeners.await(new CompletableFuture<Void>()))
+                .limit(200_000)
+                .toList();
+        waits.forEach(wait -> wait.complete(null));
+        assertFalse(listeners.isAwaited());
+    }
+
+    @Test
+    void shouldKeepNoKeysOfWhatIsFetchedByAHandleThatWasReleased() {
+        client.release("m");
+        Receding receding = new Receding(() -> 0);
+        Cell fetched = ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER);
+        assertEquals(Set.of(), client.write(sender -> {
+            receding.showAhead(map.replica, "a", fetched);
+            return map.replica.takeChanged();
+        }));
+        assertTrue(map.has("a"));
     }
 
     @Test
