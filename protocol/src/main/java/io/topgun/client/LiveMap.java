@@ -94,9 +94,10 @@ public final class LiveMap<T> extends Live<T> {
         });
     }
 
-    private static Function<Stamp, Life> until(Duration ttl) {
+    /** A stamp follows those of others, which may be a minute ahead. */
+    private Function<Stamp, Life> until(Duration ttl) {
         long ttlMs = ms(ttl);
-        return stamp -> Life.until(stamp.ms() + ttlMs);
+        return stamp -> Life.until(Math.min(stamp.ms(), replica.nowMs()) + ttlMs);
     }
 
     private static long ms(Duration life) {
