@@ -92,7 +92,7 @@ final class Outbox {
         bytes += more;
     }
 
-    private static long bytesOf(PendingOp op) {
+    static long bytesOf(PendingOp op) {
         return PER_OP_BYTES + op.bytes + (long) PER_CALL_BYTES * op.calls();
     }
 

@@ -144,21 +144,25 @@ final class Sender {
 
     /** As a write, because an entry was read. Of several that wait the last one is kept. */
     void touch(Replica replica, String key) {
-        touches.next(new Entry(replica, key)).ifPresent(delta -> touch(replica, key, delta));
+        touches.read(new Entry(replica, key), clock.nowMs(), this::touch);
     }
 
-    private void touch(Replica replica, String key, Function<Stamp, Cell> delta) {
-        PendingOp op = new PendingOp(outbox.newId(), replica, key, delta, clock.next(), List.of());
+    /** Gives false if there is no room for it now. */
+    private boolean touch(Entry entry, Function<Stamp, Cell> delta) {
+        PendingOp op = new PendingOp(outbox.newId(), entry.replica(), entry.key(), delta, clock.next(), List.of());
         // The touch of a value has all of it, and frames are filled by the sizes that operations had at first.
-        Optional<PendingOp> waiting = touches.waiting(Entry.of(op)).filter(before -> before.bytes >= op.bytes);
+        Optional<PendingOp> waiting = touches.waiting(entry).filter(before -> before.bytes >= op.bytes);
         if (waiting.isPresent()) {
             waiting.get().remake(delta, op.stamp());
-            replica.map().refresh(key);
-        } else if (op.bytes <= opBytesMax() && outbox.hasRoom(op)) {
-            touches.add(op);
+            op.replica.map().refresh(op.key);
+        } else if (op.bytes <= opBytesMax()) {
+            if (!outbox.hasRoom(op) || !touches.add(op)) {
+                return false;
+            }
             outbox.add(op);
-            replica.map().lay(key, op);
+            op.replica.map().lay(op.key, op);
         }
+        return true;
     }
 
     private void remove(PendingOp op) {
@@ -194,6 +198,7 @@ final class Sender {
     /** Takes up what has waited long enough. */
     void wake(long nowMs) {
         outbox.wake(nowMs);
+        touches.catchUp(this::touch);
         counts.forget(nowMs, clock.nowMs());
     }
 
@@ -371,6 +376,7 @@ final class Sender {
     /** Nobody will send what waits. */
     void fail(ProtocolException why) {
         live = false;
+        touches.giveUp();
         refuse(all(op -> true), why);
     }
 

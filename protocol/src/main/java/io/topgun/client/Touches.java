@@ -5,10 +5,12 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Stamp;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** The writes that nobody asked for, as an entry with an idle time was read: of each entry the last one. */
@@ -16,6 +18,12 @@ final class Touches {
     private final Map<Entry, PendingOp> last = new HashMap<>();
     /** What was refused to be touched since the last greeting, as there is no right to it: to touch it would be in vain. */
     private final Set<Entry> readOnly = new HashSet<>();
+    /** When those were read whose touches have had no room: that of a value has all of it. */
+    private final Map<Entry, Long> owed = new LinkedHashMap<>();
+
+    private final Set<PendingOp> open = new HashSet<>();
+    /** What those that are not done take of the outbox. */
+    private long bytes;
 
     /** An entry of a map, whether it is there or not. */
     record Entry(Replica replica, String key) {
@@ -24,21 +32,47 @@ final class Touches {
         }
     }
 
-    /** What touches an entry as it is now; nothing if it has no idle time any more, or may not be written. */
-    Optional<Function<Stamp, Cell>> next(Entry entry) {
+    /** Makes a write of a touch; gives false if there is no room for it now. */
+    interface Writer {
+        boolean write(Entry entry, Function<Stamp, Cell> delta);
+    }
+
+    /** An entry was read: it is touched now, or once there is room. */
+    void read(Entry entry, long nowMs, Writer writer) {
+        if (touch(entry, nowMs, Stamp::ms, writer)) {
+            owed.remove(entry);
+        } else {
+            owed.put(entry, nowMs);
+        }
+    }
+
+    /** Makes those that have room now, as of when their entries were read, which may have ended since. */
+    void catchUp(Writer writer) {
+        for (var reads = owed.entrySet().iterator(); reads.hasNext(); reads.remove()) {
+            Map.Entry<Entry, Long> read = reads.next();
+            long readMs = read.getValue();
+            if (!touch(read.getKey(), readMs, stamp -> Math.min(stamp.ms(), readMs), writer)) {
+                return;
+            }
+        }
+    }
+
+    /** Nothing is to be done if the entry has no idle time any more, or may not be written. */
+    private boolean touch(Entry entry, long readMs, ToLongFunction<Stamp> touchedMs, Writer writer) {
         return entry.replica
-                .visible(entry.key)
-                .filter(cell -> Cells.lifeOf(cell).idleMs() != 0 && !readOnly.contains(entry))
-                .map(cell -> following(entry, cell));
+                .cell(entry.key)
+                .filter(cell -> cell.isVisible(readMs) && Cells.lifeOf(cell).idleMs() != 0 && !readOnly.contains(entry))
+                .map(cell -> writer.write(entry, following(entry, cell, touchedMs)))
+                .orElse(true);
     }
 
     /** A touch names its entry by the stamp of the write that set it, and that gets another one if the clock turns out to be wrong. */
-    private static Function<Stamp, Cell> following(Entry entry, Cell cell) {
+    private static Function<Stamp, Cell> following(Entry entry, Cell cell, ToLongFunction<Stamp> touchedMs) {
         Optional<PendingOp> set = entry.replica
                 .writes(entry.key)
                 .filter(op -> op.stamp().equals(Cells.setAt(cell)))
                 .findAny();
-        return stamp -> EntryCodec.touch(set.map(PendingOp::made).orElse(cell), stamp.ms());
+        return stamp -> EntryCodec.touch(set.map(PendingOp::made).orElse(cell), touchedMs.applyAsLong(stamp));
     }
 
     /** All deltas but the touches of an object that is neither among them nor under them, as it was refused. */
@@ -62,13 +96,21 @@ final class Touches {
         return Optional.ofNullable(last.get(entry)).filter(op -> !op.isSent());
     }
 
-    void add(PendingOp op) {
+    /** Gives false if they have their half of the outbox: the other one is for what the application writes. */
+    boolean add(PendingOp op) {
+        if (bytes + Outbox.bytesOf(op) > Outbox.BYTES_MAX / 2) {
+            return false;
+        }
+        bytes += Outbox.bytesOf(op);
+        open.add(op);
         last.put(Entry.of(op), op);
+        return true;
     }
 
     /** Any operation is done. */
     void done(PendingOp op) {
-        if (!last.isEmpty()) {
+        if (!open.isEmpty() && open.remove(op)) {
+            bytes -= Outbox.bytesOf(op);
             last.remove(Entry.of(op), op);
         }
     }
@@ -83,6 +125,12 @@ final class Touches {
     /** Forgets those of a map, which has no writes that wait. */
     void forget(Replica replica) {
         readOnly.removeIf(entry -> entry.replica() == replica);
+        owed.keySet().removeIf(entry -> entry.replica() == replica);
+    }
+
+    /** Nothing is sent any more. */
+    void giveUp() {
+        owed.clear();
     }
 
     /** The next server may give other rights. */

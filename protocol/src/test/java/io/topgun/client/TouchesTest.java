@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.MessageCodec;
 import io.topgun.protocol.Op;
+import io.topgun.protocol.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,42 @@ class TouchesTest {
         var unused = sender.submit(replica, "a", at -> ValueCell.set(at, value, Life.of(0, DAY_MS, at.ms())));
         wallMs += 1_000;
         sender.touch(replica, "a");
+    }
+
+    @Test
+    void shouldLeaveRoomForWritesAndMakeLaterTheTouchesThatHadNone() {
+        byte[] value = new CborWriter().text("x".repeat(20_000)).toByteArray();
+        int sessions = (int) (Outbox.BYTES_MAX / value.length);
+        sender.goLive(new Message.Welcome(3, wallMs, "n", 271, Level.APPLIED, Level.APPLIED, LIMITS));
+        for (int i = 0; i < sessions; i++) {
+            var unused = sender.submit(replica, "k" + i, at -> ValueCell.set(at, value, Life.of(0, DAY_MS, at.ms())));
+            acknowledgeAll();
+        }
+        wallMs += DAY_MS / 2;
+        long readMs = wallMs;
+        for (int i = 0; i < sessions; i++) {
+            sender.touch(replica, "k" + i);
+        }
+        assertDoesNotThrow(() -> sender.submit(replica, "login", at -> ValueCell.set(at, value, Life.FOREVER)));
+
+        wallMs += DAY_MS * 3 / 4; // those that wait for room have ended meanwhile
+        for (int tick = 0; tick < 3; tick++) {
+            acknowledgeAll();
+            sender.wake(0);
+        }
+        for (int i = 0; i < sessions; i++) {
+            assertEquals(
+                    Optional.of(readMs),
+                    replica.visible("k" + i).map(it -> Cells.lifeOf(it).touchedMs()));
+        }
+    }
+
+    private void acknowledgeAll() {
+        for (Optional<Message> frame = sender.nextFrame(); frame.isPresent(); frame = sender.nextFrame()) {
+            List<Run> runs = ((Message.Ops) frame.get())
+                    .ops().stream().map(op -> new Run(op.id(), 1)).toList();
+            sender.onAck(new Message.Ack(Level.APPLIED, runs, List.of(), wallMs), 0);
+        }
     }
 
     @Test
