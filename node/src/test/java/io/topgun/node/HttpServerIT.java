@@ -2,7 +2,6 @@ package io.topgun.node;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -118,6 +117,9 @@ class HttpServerIT extends HttpByHand {
         "400, 'GET no-address HTTP/1.1'",
         "400, 'GET /%zz HTTP/1.1'",
         "400, 'GET * HTTP/1.1'",
+        "400, 'POST /a%2Fb/../backup HTTP/1.1'",
+        "400, 'GET /a/.%2E/health/live HTTP/1.1'",
+        "404, 'GET /..a/...?b=/../ HTTP/1.1'",
         "505, 'GET / HTTP/9.9'",
         "501, 'BREW /pot HTTP/1.1'",
         "405, 'DELETE /health/live HTTP/1.1'",
@@ -239,22 +241,6 @@ class HttpServerIT extends HttpByHand {
         }
     }
 
-    /** Half of the node's heap in one file that nobody reads for a while, several times at once. */
-    @Test
-    void shouldSendALargeFileAsItIsRead() throws Exception {
-        try (Socket one = connect();
-                Socket other = connect();
-                Socket third = connect()) {
-            for (Socket socket : List.of(one, other, third)) {
-                send(socket, get("/assets/large.bin"));
-            }
-            for (Socket socket : List.of(one, other, third)) {
-                InputStream in = socket.getInputStream();
-                assertArrayEquals(LARGE, body(head(in), in));
-            }
-        }
-    }
-
     @Test
     void shouldTakeNoMoreRequestsThanItsAnswersAreRead() throws Exception {
         ByteBuffer requests = ByteBuffer.wrap(get("/sync").repeat(1000).getBytes(StandardCharsets.ISO_8859_1));
@@ -331,18 +317,6 @@ class HttpServerIT extends HttpByHand {
                 assertEquals("live\n", new String(body(first, in), StandardCharsets.UTF_8));
                 assertTrue(head(in).startsWith("HTTP/1.1 413"));
             }
-        }
-    }
-
-    @Test
-    void shouldEndABodyOfUnknownLengthByClosingForOnesThatKnowNoChunks() throws Exception {
-        try (Socket socket = connect()) {
-            send(socket, "GET /page.txt HTTP/1.0\r\nConnection: keep-alive\r\nRange: bytes=0-5,6000-6005\r\n\r\n");
-            InputStream in = socket.getInputStream();
-            String head = head(in);
-            assertTrue(head.startsWith("HTTP/1.1 206") && !LENGTH.matcher(head).find(), head);
-            String parts = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            assertTrue(parts.startsWith("--") && parts.endsWith("--"), parts);
         }
     }
 

@@ -32,8 +32,6 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 final class Gzipped {
     private static final int FILE_BYTES_MAX = 16 << 20;
-    /** So much is copied for a socket at a time. */
-    private static final int PIECE_BYTES = 16 << 10;
 
     private final Map<Path, SoftReference<Kept>> kept = new HashMap<>();
 
@@ -51,7 +49,7 @@ final class Gzipped {
         }
         ByteString bytes = bytes(file, length);
         Source<ByteString, ?> pieces =
-                Source.fromIterator(() -> CollectionConverters.asJava(bytes.grouped(PIECE_BYTES)));
+                Source.fromIterator(() -> CollectionConverters.asJava(bytes.grouped(Pieces.BYTES)));
         return plain.withEntity(HttpEntities.create(type, bytes.size(), pieces))
                 .removeHeader("Accept-Ranges") // they are of the file as it is
                 .addHeader(ContentEncoding.create(HttpEncodings.GZIP));

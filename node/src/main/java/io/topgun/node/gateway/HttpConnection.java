@@ -214,12 +214,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void answer(ChannelHandlerContext to, FullHttpRequest request, boolean isKeptAlive) {
-        HttpVersion version = request.protocolVersion();
         boolean isHead = request.method().equals(HttpMethod.HEAD);
         shared.routes()
                 .apply(HttpMessages.request(request))
                 .thenCompose(response -> {
-                    to.write(HttpMessages.head(response, version, isKeptAlive));
+                    to.write(HttpMessages.head(response, isKeptAlive));
                     // Who waited for a lock may be answered when the node has stopped its event loops.
                     return isHead || !to.channel().isActive() ? leaveOut(response) : send(to, response);
                 })

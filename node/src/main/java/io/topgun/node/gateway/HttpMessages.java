@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -46,6 +46,9 @@ final class HttpMessages {
             "if-none-match",
             "if-modified-since",
             "if-unmodified-since");
+
+    /** Segments that would be resolved here, and otherwise by a proxy that is to keep some addresses from strangers. */
+    private static final Pattern WITH_DOTS = Pattern.compile("(?i)[^?]*/(\\.|%2e){1,2}([/?#]|$)");
 
     private HttpMessages() {}
 
@@ -88,7 +91,7 @@ final class HttpMessages {
     private static boolean isAddress(String path) {
         try {
             HttpRequest.create(AUTHORITY + path);
-            return path.startsWith("/");
+            return path.startsWith("/") && !WITH_DOTS.matcher(path).lookingAt();
         } catch (IllegalUriException e) {
             return false;
         }
@@ -113,9 +116,8 @@ final class HttpMessages {
                 .withHeaders(headers);
     }
 
-    /** A response without its body, which follows as {@link #content}. */
-    static io.netty.handler.codec.http.HttpResponse head(
-            HttpResponse response, HttpVersion asked, boolean isKeptAlive) {
+    /** A response without its body, which follows as {@link #content}, and of which each route knows the length. */
+    static io.netty.handler.codec.http.HttpResponse head(HttpResponse response, boolean isKeptAlive) {
         DefaultHttpResponse head = new DefaultHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(
@@ -128,12 +130,8 @@ final class HttpMessages {
         if (!response.status().allowsEntity()) {
             return finish(head, isKeptAlive); // a length would be taken for that of what the client has
         }
-        OptionalLong length = response.entity().getContentLengthOption();
-        if (length.isPresent()) {
-            HttpUtil.setContentLength(head, length.getAsLong());
-        } else if (asked.equals(HttpVersion.HTTP_1_1)) { // an older one reads up to the end of the connection
-            HttpUtil.setTransferEncodingChunked(head, true);
-        }
+        HttpUtil.setContentLength(
+                head, response.entity().getContentLengthOption().orElseThrow());
         return finish(head, isKeptAlive);
     }
 

@@ -1,8 +1,10 @@
 package io.topgun.node.gateway;
 
+import static org.apache.pekko.http.javadsl.server.Directives.extractActorSystem;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.getFromFile;
+import static org.apache.pekko.http.javadsl.server.Directives.mapRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.mapResponse;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeader;
@@ -14,6 +16,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -48,7 +52,8 @@ final class Page {
     }
 
     Route route() {
-        return get(() -> respondWithHeaders(PAGE_HEADERS, () -> extractRequest(this::answer)));
+        return get(() -> respondWithHeaders(
+                PAGE_HEADERS, () -> mapRequest(Page::withOneRange, () -> extractRequest(this::answer))));
     }
 
     private Route answer(HttpRequest request) {
@@ -89,6 +94,20 @@ final class Page {
     private Route send(HttpRequest request, Path file, HttpHeader caching) {
         return respondWithHeader(
                 caching,
-                () -> mapResponse(plain -> gzipped.of(request, file, plain), () -> getFromFile(file.toFile())));
+                () -> extractActorSystem(system -> {
+                    Executor blocking = system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
+                    Pieces pieces = new Pieces(file);
+                    return mapResponse(
+                            plain -> gzipped.of(request, file, pieces.in(plain, blocking)),
+                            () -> getFromFile(file.toFile()));
+                }));
+    }
+
+    /** Several would each be read by itself; who asks for them may be sent the whole (RFC 9110, 14.2). */
+    private static HttpRequest withOneRange(HttpRequest request) {
+        boolean hasSeveral = request.getHeader("Range")
+                .filter(it -> it.value().contains(","))
+                .isPresent();
+        return hasSeveral ? request.removeHeader("Range") : request;
     }
 }
