@@ -357,7 +357,7 @@ export class TopGunClient implements Client {
     this.#onHidden();
     this.outbox.subscribe(this.#onHidden);
   };
-  /** Safari alone keeps a page that holds locks for the Back button. Others have its writes by then, and what they told it is lost. */
+  /** A page that was kept for the Back button has given up its leases. Others may have its writes by then, and what they told it is lost. */
   readonly #onShown = (event: Event): void => {
     if (this.storage !== 'memory') reloadIfKept(event);
   };
@@ -371,7 +371,7 @@ export class TopGunClient implements Client {
   }
 }
 
-/** Without a socket and locks any browser keeps the page for the Back button, and would show the next person what it showed. */
+/** A browser may keep the page for the Back button, and would show the next person what it showed. */
 function showNeverAgain(): void {
   globalThis.window?.addEventListener('pageshow', reloadIfKept);
 }

@@ -15,7 +15,7 @@ function takeLock(name: string): Promise<(() => void) | undefined> {
   return new Promise((resolve, reject) => {
     const held = async (lock: Lock | null): Promise<void> => {
       if (lock === null) resolve(undefined);
-      else await new Promise<void>(resolve);
+      else await new Promise<void>((end) => resolve(endsWithPage(end)));
     };
     navigator.locks.request(name, { ifAvailable: true }, held).catch(reject);
   });
@@ -33,13 +33,22 @@ export function takeByHeartbeats(storage: Storage, name: string): (() => void) |
   const key = `topgun lease ${name}`;
   if (Math.abs(Date.now() - Number(storage.getItem(key) ?? 0)) < SILENT_MS) return;
   const beat = (): void => storage.setItem(key, String(Date.now()));
-  const end = (): void => storage.removeItem(key);
   beat();
   const timer = setInterval(beat, BEAT_EVERY_MS);
-  // A page that is left, as by a reload, lets the next one take over at once.
-  globalThis.window?.addEventListener('pagehide', end);
+  const end = endsWithPage(() => storage.removeItem(key));
   return () => {
     clearInterval(timer);
+    end();
+  };
+}
+
+/**
+ * A page that is left lets the next one take over at once: one that is kept for the Back button would keep its locks. Gives what ends the
+ * lease before that.
+ */
+function endsWithPage(end: () => void): () => void {
+  globalThis.window?.addEventListener('pagehide', end);
+  return () => {
     globalThis.window?.removeEventListener('pagehide', end);
     end();
   };

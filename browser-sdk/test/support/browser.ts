@@ -19,7 +19,12 @@ const FLAGS = [
     // The flag takes the place of Playwright's: of that, what would hold clicks back or ask the network.
     ',PaintHolding,HttpsUpgrades,Translate,MediaRouter,OptimizationHints,NetworkTimeServiceQuerying',
 ];
-const CHROMIUM = { executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: FLAGS };
+const CHROMIUM = {
+  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+  args: FLAGS,
+  // As people have it: a page that is left may be kept, with all that it holds.
+  ignoreDefaultArgs: ['--disable-back-forward-cache'],
+};
 
 /**
  * Chromium, or the one whose executable is told. Of Playwright 1.65 and 1.66 Firefox would be asked for what even its version 157 does
