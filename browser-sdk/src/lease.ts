@@ -6,7 +6,8 @@
  * Takes a lease until what it gives is called; gives `undefined` if somebody holds it.
  */
 export async function takeLease(name: string): Promise<(() => void) | undefined> {
-  if (globalThis.navigator?.locks) return takeLock(name);
+  // Twice: a page may get a lock while it goes. Chromium ends one that it keeps with a lock that is asked for, but refuses that request.
+  if (globalThis.navigator?.locks) return (await takeLock(name)) ?? takeLock(name);
   const storage = globalThis.window?.localStorage;
   return storage ? takeByHeartbeats(storage, name) : takeInProcess(name);
 }

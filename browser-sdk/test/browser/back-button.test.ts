@@ -53,14 +53,30 @@ describe.runIf(IS_CHROMIUM)('a page that is kept for the Back button', () => {
   async function leaveFor(path: string): Promise<void> {
     const loading = page.waitForEvent('load');
     await page.evaluate((to) => {
-      addEventListener('pagehide', ({ persisted }) => sessionStorage.setItem(to, `${persisted}`));
+      addEventListener('pagehide', ({ persisted }) =>
+        sessionStorage.setItem('kept', `${persisted}`),
+      );
       location.assign(to);
     }, path);
     await loading;
-    expect(await page.evaluate((to) => sessionStorage.getItem(to), path), 'is kept').toBe('true');
+    expect(await page.evaluate(() => sessionStorage.getItem('kept')), 'is kept').toBe('true');
   }
 
   it('leaves its unsent writes to the next page, with those that it had taken over', async () => {
+    for (let visits = 0; visits < 10; visits++) {
+      expect(await visit()).toBe(visits);
+      await leaveFor(`/${visits}`);
+    }
+  });
+
+  it('leaves them though it holds a lock, as one that it got while it went', async () => {
+    await page.addInitScript(() =>
+      addEventListener('pagehide', (event) => {
+        sessionStorage.setItem('kept', `${event.persisted}`);
+        event.stopImmediatePropagation();
+      }),
+    );
+    await page.reload();
     for (let visits = 0; visits < 10; visits++) {
       expect(await visit()).toBe(visits);
       await leaveFor(`/${visits}`);
