@@ -267,12 +267,11 @@ export interface Client {
    * Lets go of a map, as when a document is closed, unless somebody is subscribed when the running task ends: once nothing that was
    * written to it before is unsent its entries leave the memory, and the server tells no more of it. What the storage has of it stays,
    * of `memory` nothing. The next `getMap` gives a live handle, and one from before is live again once somebody subscribes to it; till
-   * then what is written by it is sent, but not known there, not even to its next write, and its `synced` may never resolve. Gives false
+   * then what is written by it is sent, but not known there, not even to its next write, and its `synced` does not resolve. Gives false
    * if it is not open.
    *
    * Releases are not counted: one ends the map for every task that has it, whose handle then shows it as it was. Where tasks share a
    * client each holds the map by `const end = map.subscribe(() => {})`, and calls `end(); client.release(map.name)` in a `finally`.
-   * Subscribe before you read `synced`: that of a released handle may be resolved from before, while the map is loaded anew and empty.
    */
   release(name: string): boolean;
   /** Saves what is in memory, closes the socket, settles every pending write as `CLOSED`. */

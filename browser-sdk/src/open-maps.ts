@@ -1,6 +1,7 @@
 import type { Live } from './api.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import type { HybridClock } from './clock.ts';
+import { Deferred } from './deferred.ts';
 import { storageFailed, TopGunError } from './error.ts';
 import { isReadName, type Limits } from './limits.ts';
 import { loadKept } from './loading.ts';
@@ -74,7 +75,9 @@ export class OpenMaps {
     const { subscribe } = handle;
     handle.subscribe = (listener) => {
       if (this.#replicas.get(replica.name) !== replica) {
+        const { synced } = replica;
         replica = this.#replica(replica.name, replica.kind);
+        synced.resolve(replica.synced.promise);
         if (!this.#handles.has(replica)) this.#handles.set(replica, handle);
       }
       return subscribe(listener);
@@ -113,6 +116,8 @@ export class OpenMaps {
     const { clock, subscriptions, checkpoints } = this.#settings;
     const { name } = replica;
     subscriptions.remove(replica);
+    // Its handle may be given an empty one, which who waits would take for all that the server has.
+    replica.synced = new Deferred();
     this.#replicas.delete(name);
     this.#handles.delete(replica);
     // What is loaded later may be less than was counted.

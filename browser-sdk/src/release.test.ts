@@ -100,6 +100,19 @@ describe('a map that is let go of', () => {
     }
   });
 
+  it('is synced, for who asks before subscribing again, only when it is there again', async () => {
+    const client = await live(connect({ storage: new MemoryStore() }));
+    const numbers = client.getMap<number>('numbers');
+    await numbers.synced;
+    await numbers.set('a', 1).server;
+    client.release('numbers');
+    await until('it is let go of', () => !client.release('numbers'));
+    const { synced } = numbers;
+    numbers.subscribe(() => {});
+    await synced;
+    expect([numbers.status, numbers.get('a')]).toEqual(['synced', 1]);
+  });
+
   it('makes room at once for one of another kind', () => {
     const client = connect();
     client.getMap('things');

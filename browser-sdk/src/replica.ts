@@ -40,7 +40,7 @@ export class Replica {
   readonly loaded: Deferred = new Deferred();
   /** For the application: a tick later, and so behind the writes that have waited. */
   readonly ready: Promise<void> = this.loaded.promise.then();
-  readonly synced: Deferred = new Deferred();
+  synced: Deferred = new Deferred();
   status: MapStatus = 'loading';
   error: TopGunError | undefined;
   size = 0;
