@@ -82,8 +82,10 @@ public sealed interface Event {
     /**
      * The replica began with nothing and copies the partition from others: without this a restart would take a part of the partition for
      * all of it as it was some time ago.
+     *
+     * @param ms when it began, and so since when it may lack removals; 0 if that is not known
      */
-    record Copying() implements Note {}
+    record Copying(long ms) implements Note {}
 
     /**
      * The replica is live at this time, and others rely on what it has. What was noted before, as that it copies or has handed over, holds no

@@ -69,7 +69,11 @@ public final class EventSerializer extends SerializerWithStringManifest {
             }
             case Event.HandedOver handedOver ->
                 ByteBuffer.allocate(Long.BYTES).putLong(handedOver.storeId()).array();
-            case Event.Copying copying -> new byte[] {1};
+            case Event.Copying copying ->
+                ByteBuffer.allocate(1 + Long.BYTES)
+                        .put((byte) 1)
+                        .putLong(copying.ms())
+                        .array();
             case Event.Live live -> {
                 ByteBuffer bytes = ByteBuffer.allocate(1 + (2 + live.parted().size()) * Long.BYTES)
                         .put((byte) 0)
@@ -111,10 +115,11 @@ public final class EventSerializer extends SerializerWithStringManifest {
     }
 
     private static Event copying(ByteBuffer bytes) {
-        if (bytes.get() != 0) {
-            return new Event.Copying();
-        }
+        boolean isCopying = bytes.get() != 0;
         long ms = bytes.hasRemaining() ? bytes.getLong() : 0; // earlier forms end sooner
+        if (isCopying) {
+            return new Event.Copying(ms);
+        }
         long originMs = bytes.hasRemaining() ? bytes.getLong() : 0;
         List<Long> parted = new ArrayList<>(0);
         while (bytes.hasRemaining()) {

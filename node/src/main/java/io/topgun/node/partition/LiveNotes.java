@@ -38,7 +38,7 @@ final class LiveNotes {
 
     /** It is live or not from now on, which no sibling knows yet: none may take the origin of one that was away for long. */
     void isLive(boolean now, PartitionState state, long nowMs) {
-        if (now && !isLive && state.liveMs() > 0 && nowMs - state.liveMs() > 2 * everyMs) {
+        if (now && !isLive && !state.isCopying() && state.liveMs() > 0 && nowMs - state.liveMs() > 2 * everyMs) {
             state.originIs(nowMs); // it may be live alone, and lack what has grown old since
         }
         isLive = now;

@@ -115,7 +115,7 @@ final class PartitionState {
         return isCopying;
     }
 
-    /** When the replica is known to have been live last; 0 if that is not known. */
+    /** When the replica is known to have been live last, or has begun to copy; 0 if that is not known. */
     long liveMs() {
         return liveMs;
     }
@@ -196,7 +196,10 @@ final class PartitionState {
             }
             case Event.FrontierAdvanced advanced -> advanceFrontier(advanced.frontierMs());
             case Event.HandedOver handedOver -> {}
-            case Event.Copying copying -> isCopying = true;
+            case Event.Copying copying -> {
+                isCopying = true;
+                liveMs = copying.ms();
+            }
             case Event.Live live -> {
                 isCopying = false;
                 liveMs = live.ms();

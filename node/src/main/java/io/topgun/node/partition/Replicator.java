@@ -297,7 +297,7 @@ final class Replicator {
             return events;
         }
         List<Event> noted = new ArrayList<>(events.size() + 1);
-        noted.add(new Event.Copying());
+        noted.add(new Event.Copying(ports.clock().nowMs()));
         noted.addAll(events);
         return noted;
     }

@@ -65,8 +65,9 @@ class FormatsTest {
 
     @Test
     void shouldReadAndWriteWhetherThePartitionIsCopiedAndWhenItsReplicaWasLive() {
-        PartitionState state = Histories.state().apply(written(new Event.Copying(), "01"));
-        assertMark("0000000000000001" + "00".repeat(17) + "01" + "00".repeat(24), state);
+        PartitionState state = Histories.state().apply(written(new Event.Copying(5), "01" + "0000000000000005"));
+        assertMark("0000000000000001" + "00".repeat(17) + "01" + "0000000000000005" + "00".repeat(16), state);
+        assertEquals(new Event.Copying(0), SERIALIZER.fromBinary(new byte[] {1}, "C1"), "as it was before");
         state.apply(written(new Event.Live(0x0102030405060708L, 9), "00" + "0102030405060708" + "0000000000000009"));
         String live = "00".repeat(17) + "00" + "0102030405060708" + "0000000000000009";
         assertMark("0000000000000002" + live + "00".repeat(8), state);

@@ -47,7 +47,7 @@ class LiveNotesTest {
 
     @Test
     void shouldNoteItAtOnceWhereAnEarlierNoteHoldsNoMore() {
-        for (Event earlier : List.of(new Event.Copying(), new Event.HandedOver(1))) {
+        for (Event earlier : List.of(new Event.Copying(DAY_MS), new Event.HandedOver(1))) {
             state.apply(new Event.Live(DAY_MS, 0)).apply(earlier);
             assertNotes(List.of(1L), 1);
             assertNotes(List.of(), 1);

@@ -223,6 +223,53 @@ class ReturningReplicaTest {
         }
     }
 
+    /** The second time it takes its sibling's frontier, which must not pass for the time since when it lacks removals. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 6, 10, 14, 18, 24, 30})
+    void shouldNotBringItBackWhenItsCopyIsBrokenOffTwice(int messages) {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine there = replicas.machines.getFirst();
+        SimulatedReplicas.Machine copying = replicas.machines.getLast();
+        there.start();
+        for (int i = 0; i < 50; i++) {
+            there.write("k" + i, value(100 + i, 1));
+        }
+        there.write("first", removed(150));
+        replicas.wallMs = 410;
+        replicas.settle();
+        there.advanceFrontier(160);
+        copying.start();
+        while (Histories.size(copying.state) < 5) {
+            replicas.deliver(0);
+        }
+        copying.stop();
+        there.stop();
+        there.start();
+        replicas.settle();
+        there.write("second", removed(300));
+        there.write("k0", removed(420));
+        replicas.wallMs = 560;
+        there.advanceFrontier(310);
+        replicas.settle();
+        copying.start();
+        for (int i = 0; i < messages && !replicas.network.isQuiet(); i++) {
+            replicas.deliver(0);
+        }
+        copying.stop();
+        replicas.settle();
+        replicas.wallMs = 680;
+        there.advanceFrontier(430);
+        replicas.settle();
+
+        copying.start();
+        replicas.settle();
+
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            assertEquals(49, Histories.content(machine.state).size());
+            assertFalse(machine.state.cell("m", "k0").isPresent());
+        }
+    }
+
     /** Its disk is full, say: what it does not take any more is to be read elsewhere. */
     @Test
     void shouldNotBeLiveWhereNothingCanBeWrittenAnyMoreUnlessThatIsEverywhere() {
