@@ -87,7 +87,7 @@ export interface Live<T> {
 }
 
 export interface SetOptions {
-  /** The entry reads as absent this many milliseconds from now; `size` and listeners follow within 100. */
+  /** The entry reads as absent this many milliseconds from now, or from a stamp that was seen and is ahead; `size` and listeners follow within 100. */
   readonly ttlMs?: number;
   /** The entry reads as absent once nobody has touched it, by `get` or `touch`, for this many milliseconds. */
   readonly maxIdleMs?: number;
@@ -267,8 +267,8 @@ export interface Client {
    * Lets go of a map, as when a document is closed, unless somebody is subscribed when the running task ends: once nothing that was
    * written to it before is unsent its entries leave the memory, and the server tells no more of it. What the storage has of it stays,
    * of `memory` nothing. The next `getMap` gives a live handle, and one from before is live again once somebody subscribes to it; till
-   * then what is written by it is sent, but not known there, not even to its next write, and its `synced` does not resolve. Gives false
-   * if it is not open.
+   * then what is written by it is sent, but not known there, not even to its next write, and its `synced` does not resolve; one
+   * that is pending at a release never does. Gives false if it is not open.
    *
    * Releases are not counted: one ends the map for every task that has it, whose handle then shows it as it was. Where tasks share a
    * client each holds the map by `const end = map.subscribe(() => {})`, and calls `end(); client.release(map.name)` in a `finally`.

@@ -6,12 +6,9 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
 import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -19,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads of entries as the cluster has them, where what this client holds may be behind. */
 final class ClusterReads {
@@ -31,29 +29,33 @@ final class ClusterReads {
     /** Each takes a connection, of which nodes and proxies have only so many. */
     private static final int ASKING_MAX = 64;
 
-    private static final int APART = 409;
-
     private final Supplier<List<URI>> nodes;
     private final Optional<Supplier<String>> token;
     private final Executor application;
-    private final BiConsumer<Set<URI>, URI> move;
+    private final BiConsumer<URI, URI> move;
     private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
     private int asking;
     private final SilentNodes silent = new SilentNodes();
 
+    private record Read(String map, String key, boolean isLocked) {
+        String resource() {
+            return "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key) + (isLocked ? "&locked" : "");
+        }
+    }
+
     /**
-     * Reads.
+     * The reads of one client.
      *
      * @param nodes gives their addresses of {@code /sync}, the best first
      * @param application runs what may wait for a token
-     * @param move is told, before a read is done, which nodes are apart from those that give locks, and which one has answered: what is
-     *     written back at the former the next holder would not find
+     * @param move is told, before a read under a lock is done, that the best node has not given it, and which one has. The former may
+     *     go on alone: what is written back there the next holder would not find
      */
     ClusterReads(
             Supplier<List<URI>> nodes,
             Optional<Supplier<String>> token,
             Executor application,
-            BiConsumer<Set<URI>, URI> move) {
+            BiConsumer<URI, URI> move) {
         this.move = move;
         this.nodes = nodes;
         this.token = token;
@@ -62,33 +64,39 @@ final class ClusterReads {
 
     /** An entry, which is none or one, of the first node that knows it; {@code isLocked}: for who holds a lock. */
     CompletableFuture<List<Entry>> read(String map, String key, boolean isLocked) {
-        String resource =
-                "entry?map=" + NodeHttp.encoded(map) + "&key=" + NodeHttp.encoded(key) + (isLocked ? "&locked" : "");
         return ask(
-                        resource,
+                        new Read(map, key, isLocked),
                         System.nanoTime(),
                         () -> new ProtocolException(ErrorCode.NOT_PERSISTED, "Too many reads wait"))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(why(failure)));
     }
 
     /** Asks all nodes, one after another, and all again until it takes too long. */
-    private CompletableFuture<List<Entry>> ask(String resource, long startNanos, Supplier<Throwable> ifLate) {
-        return enter().thenComposeAsync(turn -> askAll(resource, leftMs(startNanos), ifLate), application)
+    private CompletableFuture<List<Entry>> ask(Read read, long startNanos, Supplier<Throwable> ifLate) {
+        return enter().thenComposeAsync(turn -> askAll(read, leftMs(startNanos), ifLate), application)
                 .whenComplete((entry, failure) -> leave())
                 .exceptionallyComposeAsync(
                         failure -> leftMs(startNanos) > 0 && why(failure).code() == ErrorCode.NOT_PERSISTED
-                                ? ask(resource, startNanos, () -> failure)
+                                ? ask(read, startNanos, () -> failure)
                                 : CompletableFuture.failedFuture(failure),
                         CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, application));
     }
 
     /** Ends though the application never comes up with a token, as other reads wait for that end. */
-    private CompletableFuture<List<Entry>> askAll(String resource, long leftMs, Supplier<Throwable> ifLate) {
+    private CompletableFuture<List<Entry>> askAll(Read read, long leftMs, Supplier<Throwable> ifLate) {
         return leftMs <= 0
                 ? CompletableFuture.failedFuture(ifLate.get())
-                : CompletableFuture.supplyAsync(() -> silent.last(nodes.get()).iterator(), application)
-                        .thenComposeAsync(all -> ask(all, resource, new HashSet<>()), application)
+                : CompletableFuture.supplyAsync(() -> inOrder(read), application)
+                        .thenComposeAsync(all -> ask(read, all, 0), application)
                         .orTimeout(leftMs + ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Under a lock the best one first though it was silent: the client stays there only if that answers. */
+    private List<URI> inOrder(Read read) {
+        List<URI> all = nodes.get();
+        return Stream.concat(all.stream().limit(read.isLocked() ? 1 : 0), silent.last(all).stream())
+                .distinct()
+                .toList();
     }
 
     private static long leftMs(long startNanos) {
@@ -117,9 +125,9 @@ final class ClusterReads {
         }
     }
 
-    private CompletableFuture<List<Entry>> ask(Iterator<URI> left, String resource, Set<URI> apart) {
-        URI node = left.next();
-        return NodeHttp.send(node, "POST", resource, token.map(Supplier::get))
+    private CompletableFuture<List<Entry>> ask(Read read, List<URI> all, int index) {
+        URI node = all.get(index);
+        return NodeHttp.send(node, "POST", read.resource(), token.map(Supplier::get))
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
                 .whenComplete((answer, failure) -> {
                     if (failure instanceof TimeoutException) {
@@ -128,22 +136,20 @@ final class ClusterReads {
                         silent.remove(node);
                     }
                 })
-                .thenApplyAsync(answer -> heeded(node, answer, apart), application)
+                .thenApplyAsync(
+                        answer -> {
+                            List<Entry> entry = entry(answer);
+                            if (read.isLocked() && index > 0) {
+                                move.accept(all.getFirst(), node);
+                            }
+                            return entry;
+                        },
+                        application)
                 .exceptionallyComposeAsync(
-                        failure ->
-                                left.hasNext() ? ask(left, resource, apart) : CompletableFuture.failedFuture(failure),
+                        failure -> index + 1 < all.size()
+                                ? ask(read, all, index + 1)
+                                : CompletableFuture.failedFuture(failure),
                         application);
-    }
-
-    private List<Entry> heeded(URI node, NodeHttp.Answer answer, Set<URI> apart) {
-        if (answer.status() == APART) {
-            apart.add(node);
-        }
-        List<Entry> entry = entry(answer);
-        if (!apart.isEmpty()) {
-            move.accept(apart, node);
-        }
-        return entry;
     }
 
     private static List<Entry> entry(NodeHttp.Answer answer) {

@@ -1,6 +1,5 @@
 package io.topgun.client;
 
-import java.util.List;
 import java.util.function.LongSupplier;
 
 /** What a client has written when it is to be closed, which has nowhere else to keep it. */
@@ -13,9 +12,9 @@ record LastWrites(Turns turns, Link link, Sender sender) {
     void await(LongSupplier elapsedMs) {
         long startMs = elapsedMs.getAsLong();
         long repeatedMs = startMs;
-        List<PendingOp> written = turns.call(this::hurry);
+        turns.execute(this::hurry);
         try {
-            while (turns.call(() -> link.isPromising() && written.stream().anyMatch(sender::isToBeConfirmed))
+            while (turns.call(() -> link.isPromising() && sender.hasMoreToConfirm())
                     && elapsedMs.getAsLong() - startMs < Heartbeat.ANSWER_WITHIN_MS) {
                 Thread.sleep(LOOK_AFTER_MS);
                 if (elapsedMs.getAsLong() - repeatedMs >= REPEAT_AFTER_MS) {
@@ -28,12 +27,10 @@ record LastWrites(Turns turns, Link link, Sender sender) {
         }
     }
 
-    private List<PendingOp> hurry() {
-        List<PendingOp> written = List.copyOf(sender.waiting());
-        if (!written.isEmpty()) {
+    private void hurry() {
+        if (!sender.waiting().isEmpty()) {
             sender.repeatAccepted();
             link.tryAgain();
         }
-        return written;
     }
 }

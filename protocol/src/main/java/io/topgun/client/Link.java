@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -117,14 +116,14 @@ final class Link implements Connection.Owner {
         return addresses.known();
     }
 
-    /** Goes on at another node, if it is connected to one of some, or tries that; in a turn of its own. */
-    void move(Set<URI> from, URI to) {
+    /** Goes on at another node, if it is still connected to this one, or tries that; in a turn of its own. */
+    void move(URI from, URI to) {
         turns.execute(() -> {
-            if (!closed && from.contains(addresses.current())) {
-                LOG.log(Level.INFO, "{0} is apart from the nodes that give locks", addresses.current());
+            if (!closed && from.equals(addresses.current())) {
+                LOG.log(Level.INFO, "{0} has not given what is read under a lock: going on at {1}", from, to);
                 connection.close();
                 live = false;
-                owner.onLost("apart");
+                owner.onLost("moved");
                 addresses.turnTo(to);
                 open();
             }

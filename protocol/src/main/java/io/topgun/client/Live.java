@@ -55,8 +55,8 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /**
      * Done when the server has sent everything for the first time; fails if it does not serve this map. Until then it keeps the map from
-     * being {@linkplain TopGunClient#release let go of}, so give up by {@code cancel} or {@code orTimeout}: a {@code get} that times out still waits. It fails, too, if the map is released meanwhile and
-     * all nodes were tried in vain.
+     * being {@linkplain TopGunClient#release let go of}, so give up by {@code cancel} or {@code orTimeout}: a {@code get} that
+     * times out still waits. It fails, too, if the map is released meanwhile and all nodes were tried in vain.
      */
     public final CompletableFuture<Void> synced() {
         Replica now = replica;

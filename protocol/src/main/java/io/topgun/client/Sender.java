@@ -284,9 +284,11 @@ final class Sender {
         });
     }
 
-    /** Whether the server may still do more for it than it has. */
-    boolean isToBeConfirmed(PendingOp op) {
-        return op.isToBeTaken() || (op.state == State.ACCEPTED && canReachLevel());
+    /** Whether the server may still do more than it has for a write, or for a touch that has had no room yet. */
+    boolean hasMoreToConfirm() {
+        return touches.areOwed()
+                || waiting().stream()
+                        .anyMatch(op -> op.isToBeTaken() || (op.state == State.ACCEPTED && canReachLevel()));
     }
 
     private boolean canReachLevel() {

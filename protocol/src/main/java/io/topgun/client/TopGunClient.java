@@ -119,7 +119,7 @@ public final class TopGunClient implements AutoCloseable {
     /**
      * A lock of the whole cluster, for work that one process at a time shall do. It is had only with a network.
      *
-     * @throws ProtocolException {@code INVALID_KEY} if the name has not 1 to 200 bytes
+     * @throws ProtocolException {@code INVALID_KEY} if the name has not 1 to 200 bytes, or is {@code .} or {@code ..}
      */
     public FencedLock getLock(String name) {
         return locks.get(name);

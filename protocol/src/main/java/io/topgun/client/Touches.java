@@ -128,6 +128,11 @@ final class Touches {
         owed.keySet().removeIf(entry -> entry.replica() == replica);
     }
 
+    /** Whether some wait for room. */
+    boolean areOwed() {
+        return !owed.isEmpty();
+    }
+
     /** Nothing is sent any more. */
     void giveUp() {
         owed.clear();

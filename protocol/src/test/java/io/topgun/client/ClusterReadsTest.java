@@ -50,7 +50,7 @@ class ClusterReadsTest {
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
     private final List<URI> nodes =
             new CopyOnWriteArrayList<>(List.of(syncAt(node.getAddress().getPort())));
-    private final List<Map.Entry<Set<URI>, URI>> moves = new CopyOnWriteArrayList<>();
+    private final List<Map.Entry<URI, URI>> moves = new CopyOnWriteArrayList<>();
     private final ClusterReads reads =
             new ClusterReads(() -> nodes, Optional.empty(), threads, (from, to) -> moves.add(Map.entry(from, to)));
 
@@ -99,9 +99,20 @@ class ClusterReadsTest {
             reads.read("map", "key", false).join();
             assertEquals(List.of(), moves);
             reads.read("map", "key", true).join();
-            assertEquals(List.of(Map.entry(Set.of(nodes.getFirst()), nodes.getLast())), moves);
+            assertEquals(List.of(Map.entry(nodes.getFirst(), nodes.getLast())), moves);
         } finally {
             apart.stop(0);
+        }
+    }
+
+    /** It may go on alone as well. */
+    @Test
+    void shouldMoveWhoHoldsALockFromANodeThatWasSilent() throws IOException {
+        try (ServerSocket halted = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            nodes.addFirst(syncAt(halted.getLocalPort()));
+            reads.read("map", "key", false).join();
+            reads.read("map", "key", true).join();
+            assertEquals(List.of(Map.entry(nodes.getFirst(), nodes.getLast())), moves);
         }
     }
 

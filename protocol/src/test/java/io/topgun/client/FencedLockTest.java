@@ -133,10 +133,11 @@ class FencedLockTest {
 
     @Test
     void shouldBeHadWhateverItsName() throws Exception {
-        for (String name : List.of("..", "nightly report", "a+b%2Fc/d?e&f#ü")) {
+        for (String name : List.of("...", "nightly report", "a+b%2Fc/d?e&f#ü")) {
             assertTrue(acquire(locks.get(name)).isHeld());
             assertTrue(nodes.isHeld(name));
         }
+        assertThrows(ProtocolException.class, () -> locks.get(".."));
     }
 
     @Test

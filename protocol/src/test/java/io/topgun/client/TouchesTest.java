@@ -57,6 +57,7 @@ class TouchesTest {
         wallMs += DAY_MS * 3 / 4; // those that wait for room have ended meanwhile
         for (int tick = 0; tick < 3; tick++) {
             acknowledgeAll();
+            assertEquals(tick < 2, sender.hasMoreToConfirm(), "a client that is closed waits for them");
             sender.wake(0);
         }
         for (int i = 0; i < sessions; i++) {
