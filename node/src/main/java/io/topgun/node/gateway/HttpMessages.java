@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -46,6 +47,11 @@ final class HttpMessages {
             "if-none-match",
             "if-modified-since",
             "if-unmodified-since");
+
+    /** A longer one counts as not there: 8 kB would take it 3.5 ms, on an event loop. */
+    private static final int PARSED_CHARS_MAX = 256;
+    /** What a line of a head takes of the heap beside its text. */
+    private static final int LINE_BYTES = 128;
 
     /** Segments that would be resolved here, and otherwise by a proxy that is to keep some addresses from strangers. */
     private static final Pattern WITH_DOTS = Pattern.compile("(?i)[^?]*/(\\.|%2e){1,2}([/?#]|$)");
@@ -97,12 +103,23 @@ final class HttpMessages {
         }
     }
 
+    /** About what a request takes of the memory. */
+    static int heapBytes(FullHttpRequest request) {
+        int lines = Stream.of(request.headers(), request.trailingHeaders())
+                .flatMap(headers -> headers.entries().stream())
+                .mapToInt(line ->
+                        LINE_BYTES + line.getKey().length() + line.getValue().length())
+                .sum();
+        return request.uri().length() + lines + request.content().readableBytes();
+    }
+
     /** A request without its body: no route takes one. HEAD is answered as GET, of whose answer the body is left out. */
     static HttpRequest request(FullHttpRequest request) {
         List<HttpHeader> headers = new ArrayList<>();
         Set<String> unparsed = new HashSet<>(PARSED);
         for (Map.Entry<String, String> header : request.headers()) {
-            boolean isParsed = unparsed.remove(header.getKey().toLowerCase(Locale.ROOT));
+            boolean isParsed = unparsed.remove(header.getKey().toLowerCase(Locale.ROOT))
+                    && header.getValue().length() <= PARSED_CHARS_MAX;
             headers.add(
                     isParsed
                             ? HttpHeader.parse(header.getKey(), header.getValue())

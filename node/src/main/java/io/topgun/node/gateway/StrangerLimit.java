@@ -11,7 +11,7 @@ import io.netty.util.ReferenceCountUtil;
  * and anybody may connect.
  */
 final class StrangerLimit extends ChannelInboundHandlerAdapter {
-    private static final int BYTES_MAX = 16 << 10;
+    static final int BYTES_MAX = 16 << 10;
 
     private int bytes;
 

@@ -18,7 +18,6 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.handler.flow.FlowControlHandler;
 import java.util.Optional;
 
@@ -79,11 +78,7 @@ final class WebSocketFrames extends ChannelInboundHandlerAdapter {
 
     /** Makes {@link Received} of what the decoder at the end of a pipeline hands out, for one who may stop reading at any of them. */
     static void addTo(ChannelPipeline pipeline, int messageBytesMax, ChannelHandler receiver) {
-        pipeline.addLast(
-                new WebSocketFrameAggregator(messageBytesMax),
-                new WebSocketFrames(),
-                new FlowControlHandler(),
-                receiver);
+        pipeline.addLast(new WholeMessages(messageBytesMax), new WebSocketFrames(), new FlowControlHandler(), receiver);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -11,12 +12,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +123,17 @@ class WebSocketFramesTest {
             bytes[i] = (byte) (i * 7 + 3);
         }
         return bytes;
+    }
+
+    @Test
+    void shouldKeepFewOfManySmallFragments() {
+        nothing(frame(BINARY, false, new byte[1]));
+        List<ByteBuf> fragments = Stream.generate(() -> Unpooled.buffer(1).writeByte(0))
+                .limit(900)
+                .toList();
+        fragments.forEach(one -> channel.writeInbound(new ContinuationWebSocketFrame(false, 0, one)));
+        assertTrue(fragments.stream().filter(fragment -> fragment.refCnt() > 0).count() < 20);
+        message(new byte[902], frame(CONTINUATION, true, new byte[1]));
     }
 
     private static byte[] close(int code, byte... reason) {
