@@ -179,6 +179,8 @@ class HttpServerIT extends HttpByHand {
             }
         }
         assertFalse(headOf("/page.txt", "Accept-Encoding: *, gzip;q=0\r\n").contains("content-encoding"));
+        String tooLong = "Accept-Encoding: gzip" + ",a".repeat(500) + "\r\n";
+        assertFalse(headOf("/page.txt", tooLong).contains("content-encoding"), "it would keep an event loop busy");
         String compressed = headOf("/page.txt", "Accept-Encoding: *;q=0, gzip\r\n");
         assertTrue(compressed.contains("content-encoding") && !compressed.contains("accept-ranges"), compressed);
     }
@@ -273,6 +275,20 @@ class HttpServerIT extends HttpByHand {
             assertTrue(answers.split("HTTP/1.1 200", -1).length < 100, answers);
             assertTrue(answers.toLowerCase(Locale.ROOT).contains("connection: close"), answers);
             assertTrue(answers.endsWith("live\n"), answers);
+        }
+    }
+
+    @Test
+    void shouldLetFewerWaitOfManyLines() throws Exception {
+        String lines = "GET /health/live HTTP/1.1\r\nHost: x\r\n" + "a:b\r\n".repeat(98) + "\r\n";
+        try (Socket socket = connect()) {
+            InputStream in = socket.getInputStream();
+            send(socket, get("/health/live?" + "a".repeat(8_000))); // from now on it reads as much at once
+            body(head(in), in);
+            send(socket, lines.repeat(15));
+            socket.shutdownOutput();
+            String answers = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+            assertTrue(answers.split("HTTP/1.1 200", -1).length < 8, answers);
         }
     }
 

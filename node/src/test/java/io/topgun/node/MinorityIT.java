@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three real nodes has lost the others, and its clients reach all three. */
+/** A real node has lost the others, and its clients reach all. */
 @Tag("slow")
 @Timeout(300)
 class MinorityIT {
@@ -58,6 +58,29 @@ class MinorityIT {
                 second.halt(false);
 
                 assertEquals(Level.REPLICATED, map.set("behind", 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            }
+        }
+    }
+
+    /** As the half that gives way does, when a cut heals. */
+    @Test
+    void shouldTellItsClientsOfThoseItHasLostWhenItStops() throws Exception {
+        String port = "topgun.http.port = " + NodeProcess.freePort();
+        try (NodeProcess first = start("1", port);
+                NodeProcess second = join("2", first)) {
+            ClusterIT.awaitLive(2, first, second);
+            try (TopGunClient client = TopGunClient.connect(address(second))) {
+                LiveMap<Integer> map = client.getMap("m", Integer.class);
+                assertEquals(Level.REPLICATED, map.set("before", 1).join());
+                first.kill();
+                assertEquals(Level.PERSISTED, map.set("alone", 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                second.terminate();
+                await().atMost(PATIENCE).until(() -> !second.isAlive());
+
+                try (NodeProcess again = start("1", port)) {
+                    again.port();
+                    await().atMost(PATIENCE).until(client::isConnected);
+                }
             }
         }
     }

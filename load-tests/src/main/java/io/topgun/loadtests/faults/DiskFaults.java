@@ -2,12 +2,14 @@ package io.topgun.loadtests.faults;
 
 import static io.topgun.loadtests.faults.Operator.hold;
 
+import io.topgun.client.TopGunClient;
 import io.topgun.loadtests.NodeHttp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -115,6 +117,7 @@ final class DiskFaults {
         delaySyncs(node, DELAYED_MS, () -> {
             hold(DELAYED_MS / 2);
             requireEntries(node, step);
+            requireWayOn(node, step);
             hold(DELAYED_MS / 2);
         });
     }
@@ -142,6 +145,20 @@ final class DiskFaults {
     private void requireEntries(Victim hanging, Schedule.Step step) throws InterruptedException {
         if (grid.others(hanging).size() >= 2 && step.churn() == Schedule.Churn.NONE) {
             clients.require(fetches(grid.others(hanging).getFirst()), "Entries are not fetched while a disk hangs");
+        }
+    }
+
+    /** For a new client that knows no other address. */
+    private void requireWayOn(Victim hanging, Schedule.Step step) {
+        if (grid.others(hanging).size() >= 2 && step.churn() == Schedule.Churn.NONE) {
+            try (TopGunClient client = TopGunClient.connect(hanging.sync().toString())) {
+                boolean isServed = client.getCounters("newcomers")
+                        .synced()
+                        .thenApply(done -> true)
+                        .completeOnTimeout(false, DELAYED_MS / 2, TimeUnit.MILLISECONDS)
+                        .join();
+                clients.require(isServed, "A client that knows only a node whose disk hangs is not sent on");
+            }
         }
     }
 

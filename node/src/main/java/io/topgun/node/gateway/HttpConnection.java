@@ -71,6 +71,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /** Requests that may wait for the answers to those before. All of one piece are decoded at once, and take twenty times their bytes. */
     private static final int WAITING_MAX = 16;
+    /** What they may take of the heap before the last one. */
+    private static final int WAITING_BYTES_MAX = 16 << 10;
 
     /** How long nothing may move on a connection. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(75);
@@ -123,6 +125,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Lets go what comes behind too many requests that wait; the answer to the last of these says that the connection ends. */
     private final class Queueing extends ChannelInboundHandlerAdapter {
         private final RequestDeadline deadline;
+        /** Of those that have come since none waited. */
+        private int waitingBytes;
 
         private Queueing(RequestDeadline deadline) {
             this.deadline = deadline;
@@ -131,11 +135,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         @Override
         public void channelRead(ChannelHandlerContext from, Object request) {
             deadline.met();
-            isCutOff |= waiting == WAITING_MAX;
+            waitingBytes = waiting == 0 ? 0 : waitingBytes;
+            isCutOff |= waiting == WAITING_MAX || waitingBytes > WAITING_BYTES_MAX;
             if (isCutOff) {
                 ReferenceCountUtil.release(request);
             } else {
                 waiting++;
+                waitingBytes += HttpMessages.heapBytes((FullHttpRequest) request);
                 from.fireChannelRead(request);
             }
         }
@@ -201,8 +207,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void sync(ChannelHandlerContext from, FullHttpRequest request, boolean isKeptAlive) {
         Optional<Refusal> refusal = shared.sync().refusal(request);
+        Optional<String> whyNot = shared.sync().whyNotServing();
         if (refusal.isPresent()) {
             refuse(from, refusal.get(), isKeptAlive);
+        } else if (whyNot.isPresent()
+                && shared.sync().isToSendOn(request)
+                && !shared.limit().isAllButReached()) {
+            upgrade(from, request, whyNot);
+        } else if (whyNot.isPresent()) {
+            String text = whyNot.get() + "; see /health/ready.\n";
+            refuse(from, new Refusal(HttpResponseStatus.SERVICE_UNAVAILABLE, text), isKeptAlive);
         } else if (!shared.limit().isNearlyReached()) {
             upgrade(from, request, Optional.empty());
         } else if (shared.sync().hasOthers() && !shared.limit().isAllButReached()) {

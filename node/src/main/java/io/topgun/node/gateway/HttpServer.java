@@ -92,7 +92,7 @@ public final class HttpServer {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "unbind", () -> {
             var unused = bound.channel().close();
-            return sync.open().close(draining).thenApply(gone -> Done.getInstance());
+            return sync.close(draining).thenApply(gone -> Done.getInstance());
         });
         shutdown.addTask(CoordinatedShutdown.PhaseServiceStop(), "stop-sockets", () -> stop(loops));
         CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();

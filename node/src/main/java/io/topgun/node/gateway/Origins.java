@@ -50,6 +50,11 @@ final class Origins {
                                 && (asksForTokens || isLoopbackName(own)));
     }
 
+    /** Whether a request names the host of this address. */
+    static boolean isAskedAt(String url, HttpHeaders headers) {
+        return !url.isEmpty() && authority(url).equals(authority(headers.get(HttpHeaderNames.HOST, "")));
+    }
+
     /** Without tokens the node is on loopback, and a page that reaches it by another name came by DNS rebinding. */
     static boolean isLoopbackName(String authority) {
         String name = authority.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);

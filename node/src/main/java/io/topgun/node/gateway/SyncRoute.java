@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,8 @@ public final class SyncRoute {
     private static final Logger LOG = LoggerFactory.getLogger(SyncRoute.class);
     /** Origins that are told of. */
     private static final int REFUSED_MAX = 20;
+    /** Each that is gone for good may cost a client 3 s. */
+    private static final int LOST_MAX = 5;
 
     private final SessionSettings settings;
     private final Origins origins;
@@ -42,6 +46,9 @@ public final class SyncRoute {
     private volatile List<String> nodes = List.of();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private volatile Level level;
+    private volatile List<String> lost = List.of();
+    /** Its own address while it has a fault and others take writes; else empty. */
+    private volatile String sendsOnAt = "";
 
     /**
      * An entry for the sessions of one node.
@@ -93,11 +100,33 @@ public final class SyncRoute {
             }
         }
         List<String> seen = addresses(view, nodes);
+        sendsOnAt = !view.own().fault().isEmpty() && view.othersTakeWrites()
+                ? view.own().url()
+                : "";
         if (!isOut(view, nodes) && (!seen.equals(nodes) || reached != level)) {
+            lost = lost(view, nodes, lost);
             nodes = seen;
             level = reached;
             open.onNodes(seen);
         }
+    }
+
+    /** Those that were told, and have gone without leaving; the latest first. They may go on beyond a cut. */
+    static List<String> lost(ClusterView view, List<String> told, List<String> lostBefore) {
+        List<String> there = view.nodes().stream().map(NodeInfo::url).toList();
+        return Stream.concat(told.stream(), lostBefore.stream())
+                .filter(url -> !there.contains(url))
+                .distinct()
+                .limit(LOST_MAX)
+                .toList();
+    }
+
+    /** Lets all clients go. Where no other node is known to take them they are told the lost ones, too: this one may end to join these. */
+    CompletionStage<Void> close(Draining draining) {
+        if (!lost.isEmpty() && !draining.isWorthWhile().getAsBoolean()) {
+            open.onNodes(Stream.concat(nodes.stream(), lost.stream()).toList());
+        }
+        return open.close(draining);
     }
 
     /** A node that is downed sees all others go as it ends. Its clients need their addresses just then, and must not settle for one disk. */
@@ -133,9 +162,17 @@ public final class SyncRoute {
             return Optional.of(new Refusal(
                     HttpResponseStatus.FORBIDDEN, "The page's origin is not in topgun.http.allowed-origins.\n"));
         }
-        return whyNotServing
-                .get()
-                .map(why -> new Refusal(HttpResponseStatus.SERVICE_UNAVAILABLE, why + "; see /health/ready.\n"));
+        return Optional.empty();
+    }
+
+    /** Why no session is taken now; empty if one is. */
+    Optional<String> whyNotServing() {
+        return whyNotServing.get();
+    }
+
+    /** Whether who is not served is to be told the others, as he may know none. Not who came by a balancer, which has them itself. */
+    boolean isToSendOn(HttpRequest request) {
+        return hasOthers() && Origins.isAskedAt(sendsOnAt, request.headers());
     }
 
     /** Once, as a browser does not show its page why it was refused, and the page tries again and again. */

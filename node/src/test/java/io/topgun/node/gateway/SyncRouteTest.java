@@ -56,6 +56,18 @@ class SyncRouteTest {
         assertFalse(SyncRoute.isOut(joining, List.of()));
     }
 
+    @Test
+    void shouldRememberWhoWasLostUntilItIsBackButNotWhoHasLeft() {
+        NodeId own = new NodeId("a", 1);
+        List<String> all = SyncRoute.addresses(view("a", "b", "c"), List.of());
+        ClusterView leaving = new ClusterView(own, List.of(node("a", true), leaving("b"), node("c", false)));
+        assertEquals(List.of(), SyncRoute.lost(leaving, all, List.of()));
+        List<String> lost = SyncRoute.lost(view("a"), SyncRoute.addresses(leaving, all), List.of());
+        assertEquals(List.of("http://c"), lost);
+        assertEquals(lost, SyncRoute.lost(view("a", "d"), List.of("http://a"), lost));
+        assertEquals(List.of(), SyncRoute.lost(view("a", "c"), List.of("http://a"), lost));
+    }
+
     private static Level level(Level alone, NodeInfo... others) {
         List<NodeInfo> all =
                 Stream.concat(Stream.of(node("a", true)), Stream.of(others)).toList();
