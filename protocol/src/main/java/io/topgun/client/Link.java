@@ -36,6 +36,9 @@ final class Link implements Connection.Owner {
     private Connection connection;
     private boolean live;
     private boolean wasLive;
+    /** The last one. */
+    private Optional<Message.Welcome> greeting = Optional.empty();
+
     private long liveSinceMs;
     /** When a node refused it for the first time since one has taken it. */
     private OptionalLong refusedSinceMs = OptionalLong.empty();
@@ -184,6 +187,11 @@ final class Link implements Connection.Owner {
 
     @Override
     public void onLive(Message.Welcome welcome, long roundTripMs) {
+        if (isStepDown(welcome)) {
+            attempt = 0;
+            connection.lose("it reaches only " + welcome.highestLevel());
+            return;
+        }
         live = true;
         wasLive = true;
         hasTriedAll = false;
@@ -191,6 +199,16 @@ final class Link implements Connection.Owner {
         refusedSinceMs = OptionalLong.empty();
         LOG.log(Level.INFO, "Connected to {0} at {1}", welcome.nodeId(), addresses.current());
         owner.onLive(welcome, roundTripMs);
+    }
+
+    /** Another node that reaches less than the last one may go on alone beyond a cut. The others are tried first, once. */
+    private boolean isStepDown(Message.Welcome welcome) {
+        Optional<Message.Welcome> before = greeting;
+        greeting = Optional.of(welcome);
+        return before.filter(last -> !last.nodeId().equals(welcome.nodeId()))
+                        .filter(last -> welcome.highestLevel().compareTo(last.highestLevel()) < 0)
+                        .isPresent()
+                && addresses.known().size() > 1;
     }
 
     @Override

@@ -112,6 +112,30 @@ class LinkTest {
         assertRefused(write);
     }
 
+    private boolean staysAt(String node, Level highest) {
+        link.onLive(new Message.Welcome(3, 0, node, Partitions.COUNT, highest, highest, Limits.defaults()), 0);
+        return link.isLive();
+    }
+
+    @Test
+    void shouldTryTheOthersOnceBeforeItStaysAtANodeThatGoesOnAlone() {
+        assertTrue(staysAt("b", Level.REPLICATED));
+        link.onLost("reset");
+        assertFalse(staysAt("a", Level.PERSISTED));
+        assertTrue(staysAt("b", Level.REPLICATED));
+        link.onLost("down");
+        assertFalse(staysAt("a", Level.PERSISTED));
+        link.onLost("down");
+        assertTrue(staysAt("a", Level.PERSISTED));
+    }
+
+    @Test
+    void shouldStayAtItsNodeWhenThatIsLeftAlone() {
+        assertTrue(staysAt("b", Level.REPLICATED));
+        link.onLost("greet anew");
+        assertTrue(staysAt("b", Level.PERSISTED));
+    }
+
     /** A client that is closed waits for its writes only so long. */
     @Test
     void shouldBePromisingWhenANodeIsLostRightBehindAnOutageAndAnotherIsLeft() {
