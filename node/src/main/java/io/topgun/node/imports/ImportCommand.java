@@ -1,5 +1,6 @@
 package io.topgun.node.imports;
 
+import io.topgun.protocol.Level;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -130,17 +131,27 @@ public final class ImportCommand {
         return writer.toString();
     }
 
+    /** A node that goes on alone beyond a cut looks like a single one: only who imports knows that there should be others. */
+    private static String where(Level level) {
+        return switch (level) {
+            case REPLICATED -> "on two disks";
+            case PERSISTED -> "on one disk";
+            case APPLIED -> "not synced";
+        };
+    }
+
     private int report(ImportOptions options, Ended ended) {
         Importer.Outcome outcome = ended.outcome();
         long sent = outcome.rows() - Math.min(outcome.rows(), outcome.resumedFrom());
         out.println(String.format(
                 Locale.ROOT,
-                "%,d rows in %s%s: %.1f s, %,.0f rows/s",
+                "%,d rows in %s%s: %.1f s, %,.0f rows/s, %s",
                 outcome.imported(),
                 options.map(),
                 outcome.resumedFrom() == 0 ? "" : " (the first %,d by an earlier run)".formatted(outcome.resumedFrom()),
                 ended.seconds(),
-                sent / Math.max(0.001, ended.seconds())));
+                sent / Math.max(0.001, ended.seconds()),
+                where(outcome.level())));
         if (outcome.keysUnchecked()) {
             err.println("So many keys that the last ones were not checked for duplicates.");
         }

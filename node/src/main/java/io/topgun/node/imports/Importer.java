@@ -80,7 +80,7 @@ final class Importer {
     sealed interface End {}
 
     /** All rows are either imported or rejected. */
-    record Outcome(long rows, long resumedFrom, Rejected rejected, boolean keysUnchecked) implements End {
+    record Outcome(long rows, long resumedFrom, Rejected rejected, boolean keysUnchecked, Level level) implements End {
         long imported() {
             return rows - rejected.count();
         }
@@ -169,7 +169,7 @@ final class Importer {
             progress.show(nextRow - window.size(), file.read(), note());
         }
         Files.deleteIfExists(stateFile);
-        return new Outcome(nextRow, resumedFrom, rejected, seen.isFull());
+        return new Outcome(nextRow, resumedFrom, rejected, seen.isFull(), level);
     }
 
     private String note() {

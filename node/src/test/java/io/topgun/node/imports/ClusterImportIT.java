@@ -49,6 +49,7 @@ class ClusterImportIT {
             assertTrue(run.isAlive(), run.output());
             assertEquals(0, run.exitCode(), run::output);
             assertTrue(run.output().contains("all rows are sent again"), run.output());
+            assertTrue(run.output().contains("on two disks"), run.output());
 
             try (TopGunClient client = TopGunClient.connect(url(first))) {
                 client.getCounters("m").add("c", 1).join();
