@@ -36,7 +36,7 @@ final class Link implements Connection.Owner {
     private Connection connection;
     private boolean live;
     private boolean wasLive;
-    /** The last one. */
+    /** Of the last node at which it was live. */
     private Optional<Message.Welcome> greeting = Optional.empty();
 
     private long liveSinceMs;
@@ -187,11 +187,13 @@ final class Link implements Connection.Owner {
 
     @Override
     public void onLive(Message.Welcome welcome, long roundTripMs) {
-        if (isStepDown(welcome)) {
+        if (isStepDown(welcome) && addresses.passOver()) {
             attempt = 0;
+            hasTriedAll = false;
             connection.lose("it reaches only " + welcome.highestLevel());
             return;
         }
+        greeting = Optional.of(welcome);
         live = true;
         wasLive = true;
         hasTriedAll = false;
@@ -201,14 +203,11 @@ final class Link implements Connection.Owner {
         owner.onLive(welcome, roundTripMs);
     }
 
-    /** Another node that reaches less than the last one may go on alone beyond a cut. The others are tried first, once. */
+    /** Whether it is of another node, which reaches less than the last one: that may go on alone beyond a cut. */
     private boolean isStepDown(Message.Welcome welcome) {
-        Optional<Message.Welcome> before = greeting;
-        greeting = Optional.of(welcome);
-        return before.filter(last -> !last.nodeId().equals(welcome.nodeId()))
-                        .filter(last -> welcome.highestLevel().compareTo(last.highestLevel()) < 0)
-                        .isPresent()
-                && addresses.known().size() > 1;
+        return greeting.filter(last -> !last.nodeId().equals(welcome.nodeId()))
+                .filter(last -> welcome.highestLevel().compareTo(last.highestLevel()) < 0)
+                .isPresent();
     }
 
     @Override

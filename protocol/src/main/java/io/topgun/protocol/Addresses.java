@@ -24,6 +24,8 @@ public final class Addresses {
 
     private URI current;
     private boolean isProven;
+    /** The first that was passed over in this round, and is its last. */
+    private Optional<URI> lastResort = Optional.empty();
 
     /** Addresses of {@code /sync}, at least one. */
     public Addresses(List<URI> own, Random random) {
@@ -75,7 +77,8 @@ public final class Addresses {
     }
 
     public boolean hasUntried() {
-        return all().stream().anyMatch(uri -> !uri.equals(current) && !tried.contains(uri));
+        return all().stream().anyMatch(uri -> !uri.equals(current) && !tried.contains(uri))
+                || (lastResort.isPresent() && !isAtLastResort());
     }
 
     /** Takes the place of all that was told before. */
@@ -100,27 +103,51 @@ public final class Addresses {
     /** Goes on to one that was not tried; if there is none it gives false, and begins with the first again. */
     public boolean next() {
         isProven = false;
+        boolean isOver = isAtLastResort();
         tried.add(current);
-        Optional<URI> untried =
-                all().stream().filter(uri -> !tried.contains(uri)).findFirst();
+        Optional<URI> untried = all().stream()
+                .filter(uri -> !tried.contains(uri))
+                .findFirst()
+                .or(() -> lastResort.filter(uri -> !isOver));
         if (untried.isEmpty()) {
-            tried.clear();
+            beginRound();
         }
         current = untried.orElse(own.getFirst());
         return untried.isPresent();
     }
 
+    /** Has all others tried before the current one is once more; gives false if there are none, or they have been. */
+    public boolean passOver() {
+        if (isAtLastResort() || known().size() == 1) {
+            return false;
+        }
+        if (lastResort.isEmpty()) {
+            tried.clear();
+            lastResort = Optional.of(current);
+        }
+        return true;
+    }
+
+    private boolean isAtLastResort() {
+        return tried.contains(current) && lastResort.equals(Optional.of(current));
+    }
+
+    private void beginRound() {
+        tried.clear();
+        lastResort = Optional.empty();
+    }
+
     /** Goes on to this one; the current one is tried again behind all others. */
     public void turnTo(URI node) {
         isProven = false;
-        tried.clear();
+        beginRound();
         tried.add(current);
         current = node;
     }
 
     /** The current one has proved good, so when it is lost each of the others may be tried at once. */
     public void settle() {
-        tried.clear();
+        beginRound();
         isProven = true;
     }
 

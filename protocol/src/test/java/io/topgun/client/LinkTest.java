@@ -112,28 +112,41 @@ class LinkTest {
         assertRefused(write);
     }
 
-    private boolean staysAt(String node, Level highest) {
+    /** Has the node that the link is at greet it; a goes on alone. Gives where the link is then, and whether it is live. */
+    private String greet() {
+        String node = link.nodes().getFirst().getHost();
+        return greet(node, node.equals("a") ? Level.PERSISTED : Level.REPLICATED);
+    }
+
+    private String greet(String node, Level highest) {
         link.onLive(new Message.Welcome(3, 0, node, Partitions.COUNT, highest, highest, Limits.defaults()), 0);
-        return link.isLive();
+        return (link.isLive() ? "at " : "to ") + link.nodes().getFirst().getHost();
     }
 
     @Test
     void shouldTryTheOthersOnceBeforeItStaysAtANodeThatGoesOnAlone() {
-        assertTrue(staysAt("b", Level.REPLICATED));
+        link.onLost("down");
+        assertEquals("at b", greet());
         link.onLost("reset");
-        assertFalse(staysAt("a", Level.PERSISTED));
-        assertTrue(staysAt("b", Level.REPLICATED));
+        assertEquals("to b", greet());
+        assertEquals("at b", greet());
+    }
+
+    @Test
+    void shouldComeBackToItAtOnceWhenNoOtherAnswers() {
         link.onLost("down");
-        assertFalse(staysAt("a", Level.PERSISTED));
+        assertEquals("at b", greet());
         link.onLost("down");
-        assertTrue(staysAt("a", Level.PERSISTED));
+        assertEquals("to b", greet());
+        link.onLost("down");
+        assertTrue(link.isPromising(), "a client that is closed waits for it");
+        assertEquals("at a", greet());
     }
 
     @Test
     void shouldStayAtItsNodeWhenThatIsLeftAlone() {
-        assertTrue(staysAt("b", Level.REPLICATED));
-        link.onLost("greet anew");
-        assertTrue(staysAt("b", Level.PERSISTED));
+        assertEquals("at a", greet("a", Level.REPLICATED));
+        assertEquals("at a", greet("a", Level.PERSISTED));
     }
 
     /** A client that is closed waits for its writes only so long. */
