@@ -48,8 +48,8 @@ final class ClusterReads {
      *
      * @param nodes gives their addresses of {@code /sync}, the best first
      * @param application runs what may wait for a token
-     * @param move is told, before a read under a lock is done, that the best node has not given it, and which one has. The former may
-     *     go on alone: what is written back there the next holder would not find
+     * @param move is told, before a read under a lock is done, that the best node has refused it or is silent, and which one has given it.
+     *     The former may go on alone: what is written back there the next holder would not find
      */
     ClusterReads(
             Supplier<List<URI>> nodes,
@@ -87,7 +87,7 @@ final class ClusterReads {
         return leftMs <= 0
                 ? CompletableFuture.failedFuture(ifLate.get())
                 : CompletableFuture.supplyAsync(() -> inOrder(read), application)
-                        .thenComposeAsync(all -> ask(read, all, 0), application)
+                        .thenComposeAsync(all -> ask(read, all, 0, false), application)
                         .orTimeout(leftMs + ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -125,8 +125,35 @@ final class ClusterReads {
         }
     }
 
-    private CompletableFuture<List<Entry>> ask(Read read, List<URI> all, int index) {
-        URI node = all.get(index);
+    /** @param isToMove whether the first one may be apart from those that give locks */
+    private CompletableFuture<List<Entry>> ask(Read read, List<URI> all, int index, boolean isToMove) {
+        CompletableFuture<NodeHttp.Answer> answered = send(all.get(index), read);
+        return answered.thenApplyAsync(
+                        answer -> {
+                            List<Entry> entry = entry(answer);
+                            if (isToMove) {
+                                move.accept(all.getFirst(), all.get(index));
+                            }
+                            return entry;
+                        },
+                        application)
+                .exceptionallyComposeAsync(
+                        failure -> index + 1 < all.size()
+                                ? ask(
+                                        read,
+                                        all,
+                                        index + 1,
+                                        index > 0 ? isToMove : read.isLocked() && !isAskAgain(answered))
+                                : CompletableFuture.failedFuture(failure),
+                        application);
+    }
+
+    /** So says a node that is not apart, and waits for a replica. */
+    private static boolean isAskAgain(CompletableFuture<NodeHttp.Answer> answered) {
+        return !answered.isCompletedExceptionally() && answered.resultNow().status() == 503;
+    }
+
+    private CompletableFuture<NodeHttp.Answer> send(URI node, Read read) {
         return NodeHttp.send(node, "POST", read.resource(), token.map(Supplier::get))
                 .orTimeout(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)
                 .whenComplete((answer, failure) -> {
@@ -135,21 +162,7 @@ final class ClusterReads {
                     } else if (failure == null) {
                         silent.remove(node);
                     }
-                })
-                .thenApplyAsync(
-                        answer -> {
-                            List<Entry> entry = entry(answer);
-                            if (read.isLocked() && index > 0) {
-                                move.accept(all.getFirst(), node);
-                            }
-                            return entry;
-                        },
-                        application)
-                .exceptionallyComposeAsync(
-                        failure -> index + 1 < all.size()
-                                ? ask(read, all, index + 1)
-                                : CompletableFuture.failedFuture(failure),
-                        application);
+                });
     }
 
     private static List<Entry> entry(NodeHttp.Answer answer) {
@@ -159,6 +172,7 @@ final class ClusterReads {
         ErrorCode code = switch (answer.status()) {
             case 401 -> ErrorCode.UNAUTHENTICATED;
             case 403 -> ErrorCode.FORBIDDEN;
+            case 414 -> ErrorCode.INVALID_KEY;
             default -> ErrorCode.NOT_PERSISTED;
         };
         throw new ProtocolException(code, answer.text().strip());

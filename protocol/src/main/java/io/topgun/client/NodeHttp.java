@@ -1,5 +1,7 @@
 package io.topgun.client;
 
+import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.ProtocolException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -30,7 +32,7 @@ final class NodeHttp {
                         URI.create(sync.resolve(resource).toString().replaceFirst("^ws", "http")))
                 .version(HttpClient.Version.HTTP_1_1)
                 .method(method, HttpRequest.BodyPublishers.noBody());
-        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        token.ifPresent(secret -> request.header("Authorization", bearer(secret)));
         // The JDK completes its own future on the common pool, which the very work that a lock guards may keep busy.
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         HttpClient client = CLIENT.get();
@@ -53,10 +55,24 @@ final class NodeHttp {
         return answer;
     }
 
-    /** A text as a part of a path or a query. Dots too, as a lock may have the name "..". */
+    /** Out of a file a token has a line break. Checked here, as the JDK's refusal would have it in its text, and so in a log. */
+    private static String bearer(String token) {
+        String stripped = token.strip();
+        if (stripped.chars().anyMatch(c -> c < ' ' || c > '~')) {
+            throw new IllegalArgumentException("the token has a character that no header takes");
+        }
+        return "Bearer " + stripped;
+    }
+
+    /**
+     * A key or a name as a part of a path or a query.
+     *
+     * @throws ProtocolException {@code INVALID_KEY} if it has half of a surrogate pair, which would go as a question mark
+     */
     static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8)
-                .replace("+", "%20")
-                .replace(".", "%2E");
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new ProtocolException(ErrorCode.INVALID_KEY, "Half of a surrogate pair");
+        }
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

@@ -2,12 +2,16 @@ package io.topgun.client;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
+import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -90,13 +94,14 @@ class ClusterReadsTest {
     void shouldMoveWhoHoldsALockFromANodeThatIsApartToTheOneThatAnswers() throws IOException {
         HttpServer apart = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
         apart.createContext("/entry", exchange -> {
-            exchange.sendResponseHeaders(exchange.getRequestURI().getQuery().endsWith("&locked") ? 409 : 503, -1);
+            exchange.sendResponseHeaders(exchange.getRequestURI().getQuery().endsWith("key&locked") ? 409 : 503, -1);
             exchange.close();
         });
         apart.start();
         try {
             nodes.addFirst(syncAt(apart.getAddress().getPort()));
             reads.read("map", "key", false).join();
+            reads.read("map", "of a replica that it waits for", true).join();
             assertEquals(List.of(), moves);
             reads.read("map", "key", true).join();
             assertEquals(List.of(Map.entry(nodes.getFirst(), nodes.getLast())), moves);
@@ -114,6 +119,28 @@ class ClusterReadsTest {
             reads.read("map", "key", true).join();
             assertEquals(List.of(Map.entry(nodes.getFirst(), nodes.getLast())), moves);
         }
+    }
+
+    @Test
+    void shouldNotReadAnotherKeyForOneThatIsNoText() {
+        CompletionException failure =
+                assertThrows(CompletionException.class, reads.read("map", "x\ud83d", false)::join);
+        assertEquals(
+                ErrorCode.INVALID_KEY,
+                assertInstanceOf(ProtocolException.class, failure.getCause()).code());
+    }
+
+    @Test
+    void shouldTakeATokenWithALineBreakAndQuoteNoneThatIsWrong() throws Exception {
+        assertEquals(
+                200,
+                NodeHttp.send(nodes.getFirst(), "POST", "entry", Optional.of("secret\n"))
+                        .get()
+                        .status());
+        IllegalArgumentException refusal = assertThrows(
+                IllegalArgumentException.class,
+                () -> NodeHttp.send(nodes.getFirst(), "POST", "entry", Optional.of("secret\nmore")));
+        assertFalse(refusal.toString().contains("secret"));
     }
 
     @Test

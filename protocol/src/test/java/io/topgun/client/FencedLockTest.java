@@ -138,6 +138,7 @@ class FencedLockTest {
             assertTrue(nodes.isHeld(name));
         }
         assertThrows(ProtocolException.class, () -> locks.get(".."));
+        assertThrows(ProtocolException.class, () -> locks.get("x\ud83d"));
     }
 
     @Test
