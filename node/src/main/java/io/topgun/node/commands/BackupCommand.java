@@ -115,7 +115,7 @@ public final class BackupCommand {
     }
 
     private static boolean isTls(String url) {
-        return url.toLowerCase(Locale.ROOT).startsWith("https:");
+        return url.toLowerCase(Locale.ROOT).matches("(https|wss):.*");
     }
 
     private static int backUp(String node, String query) throws InterruptedException {

@@ -22,9 +22,9 @@ record NodeRequest(String method, URI url, Duration patience) {
 
     private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(5);
 
-    /** The address of a route of the node at another address. */
+    /** The address of a route of the node at another address, which may be that of its socket: behind a prefix clients need that. */
     static URI route(String node, String route) {
-        return URI.create(node.replaceFirst("/$", "") + route);
+        return URI.create(node.replaceFirst("^ws", "http").replaceFirst("(?<!/)(/sync)?/?$", "") + route);
     }
 
     HttpResponse<String> send() throws IOException, InterruptedException {

@@ -24,6 +24,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(20)
 class NodeRequestTest {
+    @Test
+    void shouldFindARouteBesideTheSocket() {
+        for (String node : List.of("https://a/tg", "https://a/tg/", "https://a/tg/sync", "wss://a/tg/sync")) {
+            assertEquals(URI.create("https://a/tg/status"), NodeRequest.route(node, "/status"));
+        }
+        assertEquals(URI.create("http://sync/status"), NodeRequest.route("http://sync", "/status"));
+    }
+
     private static String answerOnce(ServerSocket server, int length, String body) {
         return answerOnce(server, 200, "application/json", length, body);
     }
