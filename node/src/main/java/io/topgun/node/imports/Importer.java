@@ -47,6 +47,8 @@ final class Importer {
     private final Duration patience;
     /** The highest that there is now: in a cluster a row that is only persisted may be so on another node, whose loss is not seen here. */
     private Level level;
+    /** At which some rows may have been taken for done. */
+    private Level lowest;
 
     private final Window window = new Window(WINDOW_OPS, WINDOW_BYTES);
     private final SeenKeys seen = new SeenKeys(SEEN_KEYS_MAX);
@@ -104,6 +106,7 @@ final class Importer {
         this.patience = start.patience();
         this.overload = start.overload();
         this.level = welcome.highestLevel();
+        this.lowest = level;
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
         Optional<ResumeState> earlier = ResumeState.load(stateFile);
@@ -153,6 +156,7 @@ final class Importer {
                     return new Again(welcome, rowsDone);
                 }
                 level = welcome.highestLevel();
+                lowest = level.compareTo(lowest) < 0 ? level : lowest;
                 window.unsendAll();
             }
             fill();
@@ -169,7 +173,7 @@ final class Importer {
             progress.show(nextRow - window.size(), file.read(), note());
         }
         Files.deleteIfExists(stateFile);
-        return new Outcome(nextRow, resumedFrom, rejected, seen.isFull(), level);
+        return new Outcome(nextRow, resumedFrom, rejected, seen.isFull(), lowest);
     }
 
     private String note() {
