@@ -76,10 +76,10 @@ class Tables implements Refs {
       case 'fields': {
         const { own, groups } = groupFields(cell);
         if (cell.base !== null) this.#stamp(cell.base.stamp);
-        for (const index of own) this.#name(cell.names[index] as string);
+        for (const index of own) enter(this.names, cell.names[index] as string);
         for (const group of groups) {
           this.#stamp(stampOfField(cell, group[0] as number));
-          for (const index of group) this.#name(cell.names[index] as string);
+          for (const index of group) enter(this.names, cell.names[index] as string);
         }
         return;
       }
@@ -101,17 +101,17 @@ class Tables implements Refs {
   }
 
   #stamp(stamp: Stamp): void {
-    if (!this.writers.has(stamp.writer)) this.writers.set(stamp.writer, this.writers.size);
+    enter(this.writers, stamp.writer);
     this.#ms(stamp.ms);
   }
 
   #ms(ms: number): void {
     this.#leastMs = Math.min(this.#leastMs, ms);
   }
+}
 
-  #name(name: string): void {
-    if (!this.names.has(name)) this.names.set(name, this.names.size);
-  }
+function enter(table: Map<string, number>, text: string): void {
+  if (!table.has(text)) table.set(text, table.size);
 }
 
 /** `isLazy`: cells may be left in their bytes, which are kept then. */

@@ -22,20 +22,14 @@ import { defineField, type Value } from './value.ts';
 import { valueCell } from './value-cell.ts';
 
 export function decodeCanonical(reader: CborReader): [key: string, cell: Cell] {
-  const { key, cell } = readEntry(reader, '', canonicalRefs());
+  const refs = readRefs(0, [], readWriter, (from) => from.text());
+  const { key, cell } = readEntry(reader, '', refs);
   return [key, cell];
 }
 
-function canonicalRefs(): ReadRefs {
-  return readRefs(
-    0,
-    [],
-    (reader) => {
-      const text = reader.text();
-      return isWriter(text) ? text : refuseWriter();
-    },
-    (reader) => reader.text(),
-  );
+function readWriter(reader: CborReader): string {
+  const text = reader.text();
+  return isWriter(text) ? text : refuseWriter();
 }
 
 export function readEntry(reader: CborReader, map: string, refs: ReadRefs): Entry {

@@ -141,12 +141,8 @@ const RANGES: (readonly number[])[] = [];
 
 /** 0 to `length` - 1, made once. */
 function range(length: number): readonly number[] {
-  let known = RANGES[length];
-  if (known === undefined) {
-    known = Array.from({ length }, (_, i) => i);
-    RANGES[length] = known;
-  }
-  return known;
+  RANGES[length] ??= Array.from({ length }, (_, i) => i);
+  return RANGES[length];
 }
 
 /** The indices of the fields with the base's stamp, and those of the others, one group per stamp. */

@@ -132,10 +132,12 @@ export function restamp(
   changeMs: (ms: number) => number,
 ): Cell {
   switch (cell.kind) {
-    case 'value':
-      return restampValue(cell, change(cell), changeMs);
+    case 'value': {
+      const stamp = change(cell);
+      return valueCell(stamp, cell.value, movedLife(cell.life, cell, stamp, changeMs));
+    }
     case 'fields': {
-      const base = cell.base === null ? null : restampBase(cell.base, change, changeMs);
+      const base = cell.base && restampBase(cell.base, change, changeMs);
       return fieldsCell(base, cell.names, cell.values, cell.stamps?.map(change) ?? null);
     }
     case 'or':
@@ -154,10 +156,6 @@ export function restamp(
         cell.shares.map((share) => ({ ...share, stamp: change(share.stamp) })).sort(byStamp),
       );
   }
-}
-
-function restampValue(cell: ValueCell, stamp: Stamp, changeMs: (ms: number) => number): ValueCell {
-  return valueCell(stamp, cell.value, movedLife(cell.life, cell, stamp, changeMs));
 }
 
 function restampBase(

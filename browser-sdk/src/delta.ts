@@ -3,10 +3,10 @@ import { type CounterCell, counted, counterCell, SHARE_MS, type Share } from './
 import { invalidValue, TopGunError } from './error.ts';
 import { fieldsCell, objectOf } from './fields-cell.ts';
 import { FOREVER, type Life } from './life.ts';
-import type { Limits } from './limits.ts';
+import { isKey, type Limits } from './limits.ts';
 import { identityOf, type OrCell, orCell } from './or-cell.ts';
 import { COUNTER_MAX, compareStamps, nameOf as nameOfStamp, type Stamp } from './stamp.ts';
-import { compareText, utf8Length } from './text.ts';
+import { compareText } from './text.ts';
 import { isPlainObject, normalize, type Value } from './value.ts';
 import { type ValueCell, valueCell } from './value-cell.ts';
 import { encodeValue } from './value-order.ts';
@@ -168,7 +168,7 @@ export function stampOfDelta(cell: Cell, writer: string): Stamp {
   if (cell.kind === 'fields') return (cell.base?.stamp ?? cell.stamps?.[0]) as Stamp;
   if (cell.kind === 'counter') return (cell.shares[0] as Share).stamp;
   const [tag] = cell.tags;
-  return tag === undefined || tag.value === undefined
+  return tag?.value === undefined
     ? { ms: tag?.removedMs ?? 0, counter: COUNTER_MAX, writer }
     : tag.stamp;
 }
@@ -179,13 +179,11 @@ const nameOf = (field: Field): string => field[0];
 const contentOf = (field: Field): Value | undefined => field[1];
 
 function fieldsOf(input: { readonly [name: string]: unknown }, limits: Limits): Field[] {
-  const fields: Field[] = [];
-  for (const name of Object.keys(input)) {
-    const length = utf8Length(name);
-    if (length < 1 || length > limits.keyBytesMax) throw invalidValue('a field name out of bounds');
+  const fields = Object.keys(input).map((name): Field => {
+    if (!isKey(name, limits.keyBytesMax)) throw invalidValue('a field name out of bounds');
     const value = input[name];
-    fields.push([name, value === undefined ? undefined : checked(value, limits)]);
-  }
+    return [name, value === undefined ? undefined : checked(value, limits)];
+  });
   if (fields.length > limits.fieldsMax) throw new TopGunError('TOO_MANY_FIELDS', 'too many fields');
   return fields.sort((a, b) => compareText(a[0], b[0]));
 }

@@ -1,6 +1,7 @@
 import type { Cell } from './cell.ts';
 import { writeCanonical } from './cell-writer.ts';
 import { murmur3 } from './murmur3.ts';
+import { compareBytes } from './value-order.ts';
 
 /** Of a whole digest. */
 export const DIGEST_BYTES = 8;
@@ -38,23 +39,8 @@ export function differingBuckets(whole: Uint8Array, cut: Uint8Array): number[] {
   const width = (DIGEST_BYTES * cut.length) / whole.length;
   const buckets: number[] = [];
   for (let bucket = 0; bucket * width < cut.length; bucket++) {
-    const order = comparePrefixes(whole, bucket * DIGEST_BYTES, cut, bucket * width, width);
+    const order = compareBytes(whole, bucket * DIGEST_BYTES, cut, bucket * width, width);
     if (order !== 0) buckets.push(bucket);
   }
   return buckets;
-}
-
-/** The order of two prefixes of digests, each `width` bytes from a place in a list of them. */
-export function comparePrefixes(
-  a: Uint8Array,
-  atA: number,
-  b: Uint8Array,
-  atB: number,
-  width: number,
-): number {
-  for (let i = 0; i < width; i++) {
-    const difference = (a[atA + i] as number) - (b[atB + i] as number);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }

@@ -2,7 +2,7 @@ import { type Block, readBlock, writeBlock } from './block-codec.ts';
 import type { CborReader } from './cbor-reader.ts';
 import type { CborWriter } from './cbor-writer.ts';
 import { DIGEST_BYTES } from './digest.ts';
-import { isWireCode, malformed, type WireCode } from './error.ts';
+import { malformed, WIRE_CODES, type WireCode } from './error.ts';
 import { isReadName } from './limits.ts';
 import type { Level, Prefixes } from './message.ts';
 import { PARTITIONS } from './partition.ts';
@@ -66,7 +66,7 @@ export const code: Element<WireCode> = {
   write: text.write,
   read: (reader) => {
     const name = reader.text();
-    return isWireCode(name) ? name : 'REFUSED';
+    return WIRE_CODES.find((known) => known === name) ?? 'REFUSED';
   },
 };
 

@@ -1,7 +1,7 @@
 import type { Rejection } from './api.ts';
 
 /** The codes of PROTOCOL section 6. */
-const WIRE_CODES = [
+export const WIRE_CODES = [
   'INVALID_MAP_NAME',
   'INVALID_KEY',
   'INVALID_VALUE',
@@ -60,14 +60,14 @@ export function invalidValue(text: string): TopGunError {
   return new TopGunError('INVALID_VALUE', text);
 }
 
+export function invalidOption(text: string): TopGunError {
+  return new TopGunError('INVALID_OPTION', text);
+}
+
 export function storageFailed(cause: unknown): TopGunError {
   return new TopGunError('STORAGE_FAILED', String(cause));
 }
 
 export function rejectionOf({ code, message }: TopGunError): Rejection {
   return { ok: false, code, text: message };
-}
-
-export function isWireCode(code: string): code is WireCode {
-  return (WIRE_CODES as readonly string[]).includes(code);
 }

@@ -82,18 +82,12 @@ function compareAt(a: string | undefined, b: string | undefined): number {
   return b === undefined ? -1 : compareText(a, b);
 }
 
+/** Past the stamps, the order only matters for touches, and if a writer used a stamp twice. */
 function laterBase(a: Base | null, b: Base | null): Base | null {
   if (a === null || b === null) return a ?? b;
-  return compareBases(b, a) > 0 ? b : a;
-}
-
-/** Past the stamps, the order only matters for touches, and if a writer used a stamp twice. */
-function compareBases(a: Base, b: Base): number {
-  return (
-    compareStamps(a.stamp, b.stamp) ||
-    Number(b.present) - Number(a.present) ||
-    compareLives(a.life, b.life)
-  );
+  const order =
+    compareStamps(b.stamp, a.stamp) || +a.present - +b.present || compareLives(b.life, a.life);
+  return order > 0 ? b : a;
 }
 
 export function pruneFields(cell: FieldsCell, frontierMs: number): FieldsCell | null {

@@ -1,3 +1,5 @@
+import { CborWriter } from './cbor-writer.ts';
+
 /** The first byte of a zlib stream (RFC 1950) as a server makes it; that of a message is the head of an array. */
 const ZLIB = 0x78;
 
@@ -12,15 +14,9 @@ export async function inflate(frame: Uint8Array<ArrayBuffer>): Promise<Uint8Arra
   const reader = readable.getReader();
   // The reader is told what fails.
   void Promise.allSettled([writer.write(frame), writer.close()]);
-  const pieces: Uint8Array[] = [];
+  const whole = new CborWriter();
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
-    pieces.push(read.value);
+    whole.raw(read.value);
   }
-  const whole = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    whole.set(piece, at);
-    at += piece.length;
-  }
-  return whole;
+  return whole.finish();
 }

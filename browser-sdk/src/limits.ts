@@ -48,7 +48,7 @@ export function isReadName(name: unknown, limits: Limits): boolean {
 }
 
 export function isKey(key: unknown, bytesMax: number): key is string {
-  if (typeof key !== 'string' || key === '') return false;
+  if (typeof key !== 'string') return false;
   const length = utf8Length(key);
   return length > 0 && length <= bytesMax;
 }

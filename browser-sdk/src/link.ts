@@ -1,7 +1,7 @@
 import { Addresses } from './addresses.ts';
 import type { ConnectionState, WebSocketClass, WebSocketLike } from './api.ts';
 import { backOffMs, type ConnectionEvent, type Effect, TABLE } from './connection.ts';
-import { TopGunError } from './error.ts';
+import { invalidOption, TopGunError } from './error.ts';
 import { inOrder } from './in-order.ts';
 import { inflate, isCompressed } from './inflate.ts';
 import { KEPT_LIMITS } from './limits.ts';
@@ -145,10 +145,7 @@ export class Link {
   #goOn(): number {
     if (this.#addresses.next()) return Math.random() * HOP_JITTER_MS;
     const [ignored] = this.#addresses.ignored;
-    if (ignored !== undefined) {
-      const text = `${ignored} lacks TLS`;
-      this.#listener.onError(new TopGunError('INVALID_OPTION', text));
-    }
+    if (ignored !== undefined) this.#listener.onError(invalidOption(`${ignored} lacks TLS`));
     return backOffMs(this.#attempt++, Math.random());
   }
 
@@ -164,7 +161,7 @@ export class Link {
       socket = new WebSocket(this.#addresses.current, this.#subprotocols);
     } catch (error) {
       // As a page over TLS that may not open a socket without: one of the other addresses may do.
-      this.#listener.onError(new TopGunError('INVALID_OPTION', String(error)));
+      this.#listener.onError(invalidOption(String(error)));
       this.#timer = setTimeout(() => this.dispatch('lost'));
       return;
     }

@@ -1,6 +1,6 @@
 import { CborReader } from './cbor-reader.ts';
 import { CborWriter } from './cbor-writer.ts';
-import { comparePrefixes, DIGEST_BYTES } from './digest.ts';
+import { DIGEST_BYTES } from './digest.ts';
 import {
   block,
   boolean,
@@ -28,6 +28,7 @@ import {
 import { malformed, TopGunError } from './error.ts';
 import { DEFAULT_LIMITS, type Limits } from './limits.ts';
 import type { Message, OpRejection, PositionGroup, Prefixes, Unknown } from './message.ts';
+import { compareBytes } from './value-order.ts';
 
 type Elements<M extends Message> = {
   readonly [K in Exclude<keyof M, 'type'>]-?: Element<Exclude<M[K], undefined>>;
@@ -203,23 +204,18 @@ interface WithBuckets {
 function checkBuckets(message: WithBuckets): void {
   const { depth = 0, width = 0, digests, buckets = [], prefixes = [] } = message;
   const count = 16 ** depth;
-  if (digests !== undefined && (digests.length % count !== 0 || !isWidth(digests.length / count))) {
-    throw malformed('a wrong length');
-  }
+  const bytes = digests === undefined ? 1 : digests.length / count;
+  if (bytes % 1 !== 0 || bytes < 1 || bytes > DIGEST_BYTES) throw malformed('a wrong length');
   for (const bucket of [...buckets, ...prefixes.map((it) => it.bucket)]) {
     if (bucket >= count) throw malformed('an integer out of range');
   }
   for (const it of prefixes) checkPrefixes(it.prefixes, width);
 }
 
-function isWidth(bytes: number): boolean {
-  return bytes >= 1 && bytes <= DIGEST_BYTES;
-}
-
 function checkPrefixes(prefixes: Uint8Array, width: number): void {
   if (prefixes.length % width !== 0) throw malformed('a wrong length');
   for (let at = width; at < prefixes.length; at += width) {
-    if (comparePrefixes(prefixes, at - width, prefixes, at, width) > 0) {
+    if (compareBytes(prefixes, at - width, prefixes, at, width) > 0) {
       throw malformed('prefixes out of order');
     }
   }

@@ -1,5 +1,5 @@
 import type { AckLevel, ClientOptions, WebSocketClass } from './api.ts';
-import { TopGunError } from './error.ts';
+import { invalidOption } from './error.ts';
 import type { Level } from './message.ts';
 
 /** The addresses to try, as WebSocket URLs. Throws `INVALID_OPTION`. */
@@ -13,11 +13,11 @@ export function socketUrl(text: string): string {
   try {
     url = new URL(text);
   } catch {
-    throw new TopGunError('INVALID_OPTION', `${text} is not a URL`);
+    throw invalidOption(`${text} is not a URL`);
   }
   url.protocol = url.protocol.replace('http', 'ws');
   if (url.protocol !== 'ws:' && url.protocol !== 'wss:') {
-    throw new TopGunError('INVALID_OPTION', `${text} is not a node`);
+    throw invalidOption(`${text} is not a node`);
   }
   // A WebSocket refuses a URL with one.
   url.hash = '';
@@ -33,7 +33,7 @@ export function isSecure(url: string): boolean {
 export function webSocketOf(options: ClientOptions): WebSocketClass {
   const found = options.WebSocket ?? (globalThis.WebSocket as WebSocketClass | undefined);
   if (found !== undefined) return found;
-  throw new TopGunError('INVALID_OPTION', 'no WebSocket: pass a class in');
+  throw invalidOption('no WebSocket: pass a class in');
 }
 
 /** By their numbers on the wire, from 1 on. */
@@ -43,7 +43,7 @@ export const LEVELS: readonly AckLevel[] = ['applied', 'persisted', 'replicated'
 export function ackLevel({ ack }: ClientOptions): Level | undefined {
   if (ack === undefined) return undefined;
   const index = LEVELS.indexOf(ack);
-  if (index < 0) throw new TopGunError('INVALID_OPTION', `ack: ${ack} is not a level`);
+  if (index < 0) throw invalidOption(`ack: ${ack} is not a level`);
   return (index + 1) as Level;
 }
 

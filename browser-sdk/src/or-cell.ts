@@ -45,12 +45,10 @@ export function pruneTags(cell: OrCell, frontierMs: number): OrCell | null {
 
 /** The values that an application sees, each once, oldest first; frozen, and always the same list. */
 export function valuesOf(cell: OrCell): readonly Value[] {
-  if (cell.view === undefined) {
-    const values: Map<string, Value> = new Map();
-    for (const { value } of cell.tags)
-      if (value !== undefined) values.set(identityOf(value), value);
-    cell.view = Object.freeze([...values.values()]);
-  }
+  if (cell.view !== undefined) return cell.view;
+  const values: Map<string, Value> = new Map();
+  for (const { value } of cell.tags) if (value !== undefined) values.set(identityOf(value), value);
+  cell.view = Object.freeze([...values.values()]);
   return cell.view;
 }
 

@@ -144,8 +144,10 @@ export class Repair {
     const buckets = this.#answered(message.buckets);
     const { entries } = message.block;
     const kept = new Set(entries.map((entry) => entry.key));
-    this.#drop(this.#keysIn(buckets).filter((key) => !kept.has(key)));
-    this.#put(entries.filter(({ key }) => buckets.has(bucketOf(key, this.#depth))));
+    const isAnswered = (key: string): boolean => buckets.has(bucketOf(key, this.#depth));
+    const own = Array.from(this.#slice.cells, ([key]) => key);
+    this.#drop(own.filter((key) => isAnswered(key) && !kept.has(key)));
+    this.#put(entries.filter(({ key }) => isAnswered(key)));
     if (this.#awaited.size > 0) return buckets.size === 0 ? null : this.#askBuckets();
     return this.#end(this.#isThorough || this.#depth === 0);
   }
@@ -266,12 +268,6 @@ export class Repair {
 
   #isRepaired(): boolean {
     return this.#plan.isRepaired(this.#slice.cells.digests(0), this.#root);
-  }
-
-  #keysIn(buckets: ReadonlySet<number>): string[] {
-    return Array.from(this.#slice.cells, ([key]) => key).filter((key) =>
-      buckets.has(bucketOf(key, this.#depth)),
-    );
   }
 
   /** What the digests of the own cells begin with, by buckets and keys. */

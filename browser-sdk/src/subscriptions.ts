@@ -1,6 +1,6 @@
 import type { Block } from './block-codec.ts';
 import type { HybridClock } from './clock.ts';
-import { TopGunError } from './error.ts';
+import { malformed, TopGunError } from './error.ts';
 import { DEFAULT_LIMITS, type Limits } from './limits.ts';
 import type {
   Delta,
@@ -332,7 +332,7 @@ export class Subscriptions {
 
   #position(ref: number, seq: number): Position {
     const store = this.#stores.get(ref);
-    if (store === undefined) throw new TopGunError('MALFORMED', 'an unnamed store');
+    if (store === undefined) throw malformed('an unnamed store');
     return { storeId: store.storeId, incarnation: store.incarnation, seq };
   }
 }

@@ -18,9 +18,20 @@ export function compareValues(a: Value | undefined, b: Value | undefined): numbe
   if (b === undefined) return 1;
   const [left, right] = [encodeValue(a), encodeValue(b)];
   const length = Math.min(left.length, right.length);
-  for (let i = 0; i < length; i++) {
-    const difference = (left[i] as number) - (right[i] as number);
+  return compareBytes(left, 0, right, 0, length) || left.length - right.length;
+}
+
+/** The order of `width` bytes from a place in each. */
+export function compareBytes(
+  a: Uint8Array,
+  atA: number,
+  b: Uint8Array,
+  atB: number,
+  width: number,
+): number {
+  for (let i = 0; i < width; i++) {
+    const difference = (a[atA + i] as number) - (b[atB + i] as number);
     if (difference !== 0) return difference;
   }
-  return left.length - right.length;
+  return 0;
 }
