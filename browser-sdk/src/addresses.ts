@@ -34,6 +34,10 @@ export class Addresses {
     return this.#ignored;
   }
 
+  get hasOthers(): boolean {
+    return this.#all.some((url) => url !== this.#current);
+  }
+
   get hasUntried(): boolean {
     return this.#all.some((url) => url !== this.#current && !this.#tried.has(url));
   }

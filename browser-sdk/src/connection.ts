@@ -13,7 +13,7 @@ export type ConnectionEvent =
   | 'welcome'
   /** The server will not have us, and asking again would not help. */
   | 'refused'
-  /** The socket closed, or an answer did not come in time. */
+  /** The socket closed, an answer did not come in time, or the node is passed over. */
   | 'lost'
   /** The back-off is over, or the machine is online again. */
   | 'retry'

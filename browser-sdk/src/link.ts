@@ -71,6 +71,8 @@ export class Link {
   #isHurried = false;
   /** Since one has taken it. */
   #refusedBy: string | undefined;
+  /** The last one, also of a node that was passed over. */
+  #welcome: Welcome | undefined;
   /** Runs out when an answer is late, a ping is due, or the back-off is over. */
   #timer: ReturnType<typeof setTimeout> | undefined;
   #stableTimer: ReturnType<typeof setTimeout> | undefined;
@@ -124,10 +126,7 @@ export class Link {
         void this.#greet();
         return;
       case 'goLive':
-        this.#stableTimer = setTimeout(() => {
-          this.#attempt = 0;
-          this.#addresses.settle();
-        }, STABLE_AFTER_MS);
+        this.#stableTimer = setTimeout(() => this.#beginAnew(), STABLE_AFTER_MS);
         this.#heard();
         return;
       case 'dropSocket':
@@ -139,6 +138,12 @@ export class Link {
       case 'unsend':
         this.#listener.onUnsend();
     }
+  }
+
+  /** No address counts as tried any more, and the back-off is at its least. */
+  #beginAnew(): void {
+    this.#attempt = 0;
+    this.#addresses.settle();
   }
 
   /** Turns to the next address, and gives when. */
@@ -266,6 +271,8 @@ export class Link {
     const socket = this.#socket;
     this.#announcedBytes = 0;
     for (const message of messages) {
+      // A node that was passed over does not get to say which others there are.
+      if (socket !== this.#socket) return;
       if (message.type === 'WELCOME') this.#welcomed(message);
       else if (message.type === 'PING') {
         this.#announcedBytes = message.id;
@@ -289,8 +296,19 @@ export class Link {
   #welcomed(welcome: Welcome): void {
     const roundTripMs = this.#sinceAskedMs;
     this.#refusedBy = undefined;
-    this.dispatch('welcome');
+    const isStepDown = this.#isStepDown(welcome);
+    this.#welcome = welcome;
+    if (isStepDown) this.#beginAnew();
+    this.dispatch(isStepDown ? 'lost' : 'welcome');
     if (this.#state === 'live') this.#listener.onLive(welcome, roundTripMs);
+  }
+
+  /** Another node that reaches less than the last one may go on alone beyond a cut. The others are tried first, once. */
+  #isStepDown(welcome: Welcome): boolean {
+    const { nodeId, highestLevel } = this.#welcome ?? welcome;
+    return (
+      welcome.nodeId !== nodeId && welcome.highestLevel < highestLevel && this.#addresses.hasOthers
+    );
   }
 
   #refused(code: 'UNAUTHENTICATED' | 'VERSION', text: string): void {

@@ -4,6 +4,7 @@ import { blockOf, type Entry } from '../../src/block-codec.ts';
 import type { WireCode } from '../../src/error.ts';
 import {
   type Ack,
+  type Level,
   type Message,
   type Ops,
   PROTOCOL_VERSION,
@@ -29,6 +30,7 @@ export class Peer {
   #socket: WebSocket | undefined;
   script: Script = () => null;
   serverMs: () => number = Date.now;
+  highestLevel: Level = 2;
 
   private constructor(server: WebSocketServer, name: string) {
     this.name = name;
@@ -111,7 +113,7 @@ export class Peer {
       nodeId: this.name,
       partitions: 271,
       defaultLevel: 2,
-      highestLevel: 2,
+      highestLevel: this.highestLevel,
       limits: {},
     };
   }

@@ -1,0 +1,78 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { peer as alone, connect, live } from '../test/support/clients.ts';
+import { Peer } from '../test/support/peer.ts';
+import { until } from '../test/support/until.ts';
+import type { TopGunClient } from './client.ts';
+import { STABLE_AFTER_MS } from './link-times.ts';
+
+/* Of a client that has moved to the majority, while the node that it was given first goes on alone. */
+
+let majority: Peer;
+
+beforeEach(async () => {
+  majority = await Peer.start('majority');
+  majority.highestLevel = 3;
+});
+
+afterEach(async () => {
+  vi.useRealTimers();
+  await majority.stop();
+});
+
+/** Gives where it is live from then on, each time that it is told so. */
+async function move(client: TopGunClient): Promise<(string | undefined)[]> {
+  const { connection } = await live(client);
+  alone.send({ type: 'NODES', urls: [majority.url] }, { type: 'PING', id: 1 });
+  await until('it has read that', () => alone.of('PONG').length === 1);
+  alone.drop();
+  await until('it has moved', () => connection.nodeId === majority.name);
+  const nodes: (string | undefined)[] = [];
+  connection.subscribe(({ state, nodeId }) => state === 'live' && nodes.push(nodeId));
+  return nodes;
+}
+
+describe('another node that reaches less than the last one', () => {
+  it('is passed over, with whatever it tells', async () => {
+    vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
+    const client = connect();
+    await client.getMap('m').synced;
+    const nodes = await move(client);
+    alone.script = ({ type }) =>
+      type === 'HELLO' ? [alone.welcome(), { type: 'NODES', urls: [] }] : null;
+    for (const times of [1, 2]) {
+      await vi.advanceTimersByTimeAsync(STABLE_AFTER_MS);
+      majority.drop();
+      await until('it is live again', () => nodes.length === times);
+    }
+    expect(nodes).toEqual([majority.name, majority.name]);
+    expect([alone.of('HELLO').length, alone.of('SUBSCRIBE').length]).toEqual([3, 1]);
+  });
+
+  it('is stayed at the second time', async () => {
+    const nodes = await move(connect());
+    await majority.stop();
+    await until('it is live again', () => nodes.length > 0);
+    expect([nodes, alone.of('HELLO').length]).toEqual([[alone.name], 3]);
+  });
+
+  it('is stayed at where no other address is known, as behind a balancer', async () => {
+    const { connection } = await live(connect({ urls: [alone.url] }));
+    const welcome = { ...alone.welcome(), nodeId: 'next', highestLevel: 1 } as const;
+    alone.script = ({ type }) => (type === 'HELLO' ? [welcome] : null);
+    alone.drop();
+    await until('it is live there', () => connection.nodeId === 'next');
+    expect(alone.of('HELLO')).toHaveLength(2);
+  });
+});
+
+it('a node that is left alone keeps its client', async () => {
+  const nodes = await move(connect());
+  alone.script = ({ type }) => {
+    if (type === 'HELLO') alone.drop();
+    return [];
+  };
+  majority.highestLevel = 2;
+  majority.drop();
+  await until('it is live again', () => nodes.length > 0);
+  expect([nodes, majority.of('HELLO').length]).toEqual([[majority.name], 2]);
+});
