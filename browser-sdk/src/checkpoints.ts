@@ -1,6 +1,7 @@
 import { encodeBlock } from './block-codec.ts';
 import type { HybridClock } from './clock.ts';
 import { storageFailed, type TopGunError } from './error.ts';
+import { pause } from './pause.ts';
 import type { Replica } from './replica.ts';
 import type { OpName, Store, StoredSlice } from './store.ts';
 import { peek } from './unread-fields.ts';
@@ -141,7 +142,7 @@ export class Checkpoints {
         since + REST_MAX_MS,
       );
       if (atOnce || performance.now() - since < BUSY_MS) continue;
-      await new Promise((resolve) => setTimeout(resolve));
+      await pause();
       since = performance.now();
     }
     return slices;

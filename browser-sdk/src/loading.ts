@@ -2,6 +2,7 @@ import { readBlock } from './block-codec.ts';
 import { CborReader } from './cbor-reader.ts';
 import type { HybridClock } from './clock.ts';
 import { KEPT_LIMITS } from './limits.ts';
+import { pause } from './pause.ts';
 import type { Replica } from './replica.ts';
 import type { Store } from './store.ts';
 
@@ -23,7 +24,7 @@ export async function loadKept(store: Store, replica: Replica, clock: HybridCloc
     slice.position = position;
     replica.dirty.delete(partition);
     if (performance.now() - since < BUSY_MS) continue;
-    await new Promise((resolve) => setTimeout(resolve));
+    await pause();
     since = performance.now();
   }
 }
