@@ -100,18 +100,12 @@ export class TopGunClient implements Client {
         onError: (error) => this.#connection.fail(error),
       },
     );
-    const startMs = this.#clock.nowMs();
     const databaseName = `topgun ${urls[0]} ${options.name ?? ''}`;
     this.#storage = new Storage(
       options.storage,
       databaseName,
       this.#clock.writer,
-      (highWaterMs) => {
-        // What the page has written already must not lose against what it finds here.
-        const lateMs = highWaterMs + 1 - startMs - this.#clock.postdatedMs;
-        if (lateMs > 0) this.#sender.postdate(lateMs);
-        this.#clock.resume(highWaterMs);
-      },
+      (highWaterMs) => this.#resumeClock(highWaterMs),
       (isLost) => (isLost ? this.#sender.keep() : this.#onForgotten()),
       (error) => this.#connection.failStorage(error),
     );
@@ -304,6 +298,15 @@ export class TopGunClient implements Client {
       warn(`writes wait: the server reaches ${LEVELS[welcome.highestLevel - 1]} only`);
     }
     this.#connection.changed();
+  }
+
+  /** What the page has written already must not lose against what earlier ones have stored. */
+  #resumeClock(highWaterMs: number): void {
+    const lateMs = highWaterMs + 1 - this.#clock.lowWaterMs;
+    // A time that has come may be of other tabs: the store of a prerendered page opens only once that is shown.
+    const isOfOthers = lateMs > BEHIND_MS_MAX && highWaterMs < this.#clock.nowMs();
+    if (lateMs > 0 && !isOfOthers) this.#sender.postdate(lateMs);
+    this.#clock.resume(highWaterMs);
   }
 
   /** What was written before the first contact was stamped by a clock that may have been behind. */

@@ -9,6 +9,7 @@ export class HybridClock {
   #monotonicOffsetMs = -Infinity;
   #postdatedMs = 0;
   #isRewound = false;
+  #lowWaterMs = Infinity;
   #ms = 0;
   #counter = 0;
   #seenMs = 0;
@@ -34,6 +35,11 @@ export class HybridClock {
     return this.#isRewound;
   }
 
+  /** The least ms that was given out, as moved since; `Infinity` before the first. */
+  get lowWaterMs(): number {
+    return this.#lowWaterMs;
+  }
+
   /** The greatest ms that was given out or seen. */
   get highWaterMs(): number {
     return this.#ms;
@@ -50,6 +56,7 @@ export class HybridClock {
     if (now > this.#ms) this.#advance(now, 0);
     else if (this.#counter === COUNTER_MAX) this.#advance(this.#ms + 1, 0);
     else this.#counter++;
+    this.#lowWaterMs = Math.min(this.#lowWaterMs, this.#ms);
     return { ms: this.#ms, counter: this.#counter, writer: this.writer };
   }
 
@@ -84,6 +91,7 @@ export class HybridClock {
   /** The stamps given out so far were too early. The caller moves those that are in use, which no server may have. */
   postdate(byMs: number): void {
     this.#postdatedMs += byMs;
+    this.#lowWaterMs += byMs;
     this.#advance(this.#ms + byMs, this.#counter);
   }
 

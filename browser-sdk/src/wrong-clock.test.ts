@@ -169,6 +169,42 @@ describe('a page whose clock is behind that of the page before', () => {
   });
 });
 
+describe('a page whose store opens late, as one that is prerendered', () => {
+  /** Writes at these times, the last as the store opens; gives the stamps. All times are from its start. */
+  async function stamps(writesMs: number[], storedMs: number): Promise<number[]> {
+    const startMs = Date.now();
+    const storage = new MemoryStore();
+    await storage.commit({ slices: [], settled: [], clockMs: startMs + storedMs });
+    let passedMs = 0;
+    const client = connect({ storage, now: () => startMs + passedMs });
+    client.connection.pause();
+    const writes = writesMs.map((ms) => {
+      passedMs = ms;
+      return client.getMap<number>('visits').set(`at ${ms}`, 1);
+    });
+    await Promise.all(writes.map(({ local }) => local));
+    peer.serverMs = () => startMs + passedMs;
+    client.connection.resume();
+    const results = await Promise.all(writes.map(({ server }) => server));
+    return results.map((result) => (result.ok ? result.stamp.ms - startMs : Number.NaN));
+  }
+
+  it('does not take what other tabs have stored meanwhile for a clock that is behind', async () => {
+    expect(await stamps([0, 25_000], 24_000)).toEqual([0, 25_000]);
+  });
+
+  it('moves its first write just behind what is stored, however long ago it began', async () => {
+    expect(await stamps([25_000], 25_100)).toEqual([25_101]);
+  });
+
+  it.each([
+    ['by less than the opening takes', 300],
+    ['by more', 5_000],
+  ])('outdoes the page before, though the clock was set back %s', async (_, backMs) => {
+    expect(await stamps([0, 2_000], backMs)).toEqual([backMs + 1, backMs + 2_001]);
+  });
+});
+
 it('does not begin each page in the future for a clock that was ahead once', async () => {
   const storage = new MemoryStore();
   await storage.commit({ slices: [], settled: [], clockMs: Date.now() + HOUR });
