@@ -34,8 +34,9 @@ export class Addresses {
     return this.#ignored;
   }
 
-  get hasOthers(): boolean {
-    return this.#all.some((url) => url !== this.#current);
+  /** Whether it was told of two other nodes, which may write to two disks without the current one. */
+  get hasTwoOthers(): boolean {
+    return this.#told.filter((url) => url !== this.#current).length > 1;
   }
 
   get hasUntried(): boolean {

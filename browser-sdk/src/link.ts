@@ -307,7 +307,9 @@ export class Link {
   #isStepDown(welcome: Welcome): boolean {
     const { nodeId, highestLevel } = this.#welcome ?? welcome;
     return (
-      welcome.nodeId !== nodeId && welcome.highestLevel < highestLevel && this.#addresses.hasOthers
+      welcome.nodeId !== nodeId &&
+      welcome.highestLevel < highestLevel &&
+      this.#addresses.hasTwoOthers
     );
   }
 

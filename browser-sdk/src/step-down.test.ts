@@ -7,6 +7,9 @@ import { STABLE_AFTER_MS } from './link-times.ts';
 
 /* Of a client that has moved to the majority, while the node that it was given first goes on alone. */
 
+/** The third node, at a port that is closed. */
+const GONE = 'http://127.0.0.1:1';
+
 let majority: Peer;
 
 beforeEach(async () => {
@@ -20,9 +23,12 @@ afterEach(async () => {
 });
 
 /** Gives where it is live from then on, each time that it is told so. */
-async function move(client: TopGunClient): Promise<(string | undefined)[]> {
+async function move(
+  client: TopGunClient,
+  urls = [majority.url, GONE],
+): Promise<(string | undefined)[]> {
   const { connection } = await live(client);
-  alone.send({ type: 'NODES', urls: [majority.url] }, { type: 'PING', id: 1 });
+  alone.send({ type: 'NODES', urls }, { type: 'PING', id: 1 });
   await until('it has read that', () => alone.of('PONG').length === 1);
   alone.drop();
   await until('it has moved', () => connection.nodeId === majority.name);
@@ -53,6 +59,13 @@ describe('another node that reaches less than the last one', () => {
     await majority.stop();
     await until('it is live again', () => nodes.length > 0);
     expect([nodes, alone.of('HELLO').length]).toEqual([[alone.name], 3]);
+  });
+
+  it('is stayed at where it is the second of two', async () => {
+    const nodes = await move(connect(), [alone.url, majority.url]);
+    await majority.stop();
+    await until('it is live again', () => nodes.length > 0);
+    expect([nodes, alone.of('HELLO').length]).toEqual([[alone.name], 2]);
   });
 
   it('is stayed at where no other address is known, as behind a balancer', async () => {

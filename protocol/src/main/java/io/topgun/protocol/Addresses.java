@@ -77,8 +77,7 @@ public final class Addresses {
     }
 
     public boolean hasUntried() {
-        return all().stream().anyMatch(uri -> !uri.equals(current) && !tried.contains(uri))
-                || (lastResort.isPresent() && !isAtLastResort());
+        return all().stream().anyMatch(uri -> !uri.equals(current) && !tried.contains(uri)) || isBeforeLastResort();
     }
 
     /** Takes the place of all that was told before. */
@@ -103,12 +102,10 @@ public final class Addresses {
     /** Goes on to one that was not tried; if there is none it gives false, and begins with the first again. */
     public boolean next() {
         isProven = false;
-        boolean isOver = isAtLastResort();
+        Optional<URI> last = isBeforeLastResort() ? lastResort : Optional.empty();
         tried.add(current);
-        Optional<URI> untried = all().stream()
-                .filter(uri -> !tried.contains(uri))
-                .findFirst()
-                .or(() -> lastResort.filter(uri -> !isOver));
+        Optional<URI> untried =
+                all().stream().filter(uri -> !tried.contains(uri)).findFirst().or(() -> last);
         if (untried.isEmpty()) {
             beginRound();
         }
@@ -116,20 +113,19 @@ public final class Addresses {
         return untried.isPresent();
     }
 
-    /** Has all others tried before the current one is once more; gives false if there are none, or they have been. */
+    /** Has all others tried before the current one is once more; gives false if they have been, or are too few to write to two disks. */
     public boolean passOver() {
-        if (isAtLastResort() || known().size() == 1) {
-            return false;
-        }
-        if (lastResort.isEmpty()) {
+        if (lastResort.isEmpty()
+                && told.stream().filter(uri -> !uri.equals(current)).count() >= 2) {
             tried.clear();
             lastResort = Optional.of(current);
         }
-        return true;
+        return isBeforeLastResort();
     }
 
-    private boolean isAtLastResort() {
-        return tried.contains(current) && lastResort.equals(Optional.of(current));
+    private boolean isBeforeLastResort() {
+        return lastResort.isPresent()
+                && !(tried.contains(current) && lastResort.get().equals(current));
     }
 
     private void beginRound() {

@@ -123,21 +123,28 @@ class LinkTest {
         return (link.isLive() ? "at " : "to ") + link.nodes().getFirst().getHost();
     }
 
-    @Test
-    void shouldTryTheOthersOnceBeforeItStaysAtANodeThatGoesOnAlone() {
+    private void moveToTheMajority() {
         link.onLost("down");
         assertEquals("at b", greet());
+        link.onFrame(List.of(new Message.Nodes(List.of("http://b", "http://c"))));
+    }
+
+    @Test
+    void shouldTryTheOthersOnceBeforeItStaysAtANodeThatGoesOnAlone() {
+        moveToTheMajority();
         link.onLost("reset");
+        link.onLost("c is down");
         assertEquals("to b", greet());
         assertEquals("at b", greet());
     }
 
     @Test
     void shouldComeBackToItAtOnceWhenNoOtherAnswers() {
+        moveToTheMajority();
         link.onLost("down");
-        assertEquals("at b", greet());
         link.onLost("down");
         assertEquals("to b", greet());
+        link.onLost("down");
         link.onLost("down");
         assertTrue(link.isPromising(), "a client that is closed waits for it");
         assertEquals("at a", greet());
@@ -146,6 +153,7 @@ class LinkTest {
     @Test
     void shouldStayAtItsNodeWhenThatIsLeftAlone() {
         assertEquals("at a", greet("a", Level.REPLICATED));
+        link.onFrame(List.of(new Message.Nodes(List.of("http://a", "http://b", "http://c"))));
         assertEquals("at a", greet("a", Level.PERSISTED));
     }
 

@@ -26,11 +26,11 @@ class AddressesTest {
     @Test
     void shouldComeBackToTheFirstThatWasPassedOverOnceAllOthersWereTried() {
         Addresses addresses = new Addresses(List.of(OWN), new Random(1));
-        assertFalse(addresses.passOver(), "there is no other");
-        addresses.tell(List.of("http://b:1"));
+        addresses.tell(List.of("http://a:1", "http://b:1"));
+        assertFalse(addresses.passOver(), "the other one has no second disk either");
+        addresses.tell(List.of("http://b:1", "http://c:1"));
         for (int round = 0; round < 2; round++) {
-            assertTrue(addresses.passOver() && addresses.next());
-            assertEquals(TOLD, addresses.current());
+            assertTrue(addresses.passOver() && addresses.next() && addresses.next());
             assertTrue(addresses.hasUntried(), "so it has no more time than others");
             assertTrue(addresses.passOver() && addresses.next(), "it may be the same node by another name");
             assertEquals(OWN, addresses.current());
