@@ -2,6 +2,7 @@ package io.topgun.node;
 
 import ch.qos.logback.classic.Level;
 import com.typesafe.config.ConfigException;
+import io.topgun.node.cluster.Seeds;
 import io.topgun.node.commands.BackupCommand;
 import io.topgun.node.commands.ClusterCommand;
 import io.topgun.node.commands.ExportCommand;
@@ -108,18 +109,27 @@ public final class Main {
                 default -> refuse("Unknown flag " + args[i] + "\n" + USAGE);
             }
         }
-        boolean isOfCluster =
-                overrides.containsKey("topgun.cluster.port") || overrides.containsKey("topgun.cluster.seeds");
-        if (isOfCluster && overrides.containsKey("topgun.http.host")) {
-            overrides.put("topgun.cluster.host", overrides.get("topgun.http.host"));
-        }
         start(file, overrides);
+    }
+
+    /**
+     * The host for clients is that for other nodes, too, if the flags speak of a cluster or the node was in one there. Not where the file
+     * has another one: it may be of a network that only nodes reach.
+     */
+    private static NodeSettings settings(Optional<Path> file, Map<String, Object> overrides) {
+        if (!(overrides.get("topgun.http.host") instanceof String host)) {
+            return NodeSettings.load(file, overrides);
+        }
+        boolean isOfCluster = overrides.containsKey("topgun.cluster.port")
+                || overrides.containsKey("topgun.cluster.seeds")
+                || Seeds.in(NodeSettings.load(file, overrides).dataDir()).knowsOneAt(host);
+        return NodeSettings.load(file, overrides, isOfCluster ? Map.of("topgun.cluster.host", host) : Map.of());
     }
 
     private static void start(Optional<Path> file, Map<String, Object> overrides) {
         PrintStream out = System.out;
         try {
-            NodeSettings settings = NodeSettings.load(file, overrides);
+            NodeSettings settings = settings(file, overrides);
             start(settings).whenComplete((started, failure) -> {
                 if (failure == null) {
                     String readsOnly = started.whyNoWrites()
@@ -127,8 +137,11 @@ public final class Main {
                             .orElse("");
                     out.println("TopGun is ready at "
                             + settings.ownUrl(started.http().getPort()) + readsOnly);
+                    String onlyHere = settings.isJoinedOnlyHere()
+                            ? " on this machine; for others start it with --host and --cluster-port"
+                            : "";
                     out.println(
-                            "Nodes join it with --join " + started.membership().address());
+                            "Nodes join it with --join " + started.membership().address() + onlyHere);
                 } else if (!Ending.isExiting()) {
                     refuseFromAnotherThread(whyNotStarted(failure, settings));
                 }

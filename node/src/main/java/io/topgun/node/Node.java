@@ -117,7 +117,7 @@ final class Node {
                 settings.section("replica"), settings.cluster().recoveryTimeout(), settings.limits());
         gridSettings = GridSettings.of(settings.section("gateway"));
         clock = NodeClock.system(ClockSettings.of(settings.section("clock")));
-        seeds = new Seeds(settings.dataDir().resolve("members"));
+        seeds = Seeds.in(settings.dataDir());
         KeptPort port = new KeptPort(settings.dataDir().resolve("cluster-port"));
         boolean isAnyPort = settings.cluster().port() == 0;
         Config config = isAnyPort && seeds.knowsOthers()

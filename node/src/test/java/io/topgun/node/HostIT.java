@@ -1,5 +1,6 @@
 package io.topgun.node;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,6 +54,35 @@ class HostIT {
             assertEquals(2, node.exitCode(60));
             assertTrue(node.output().contains(variable + " is no level"), node.output());
         }
+    }
+
+    private NodeProcess startAtHost(String flags) throws Exception {
+        return inShell("exec \"$@\" start --port 0 --data data --host 127.0.0.2 " + flags);
+    }
+
+    private String joinAddress(String flags) throws Exception {
+        try (NodeProcess node = startAtHost(flags)) {
+            return node.joinAddress();
+        }
+    }
+
+    /** On loopback it would begin a cluster that no other machine can ever meet. */
+    @Test
+    @Tag("slow")
+    void shouldStayAtItsHostInTheClusterWhenItIsStartedWithoutFlagsForThat() throws Exception {
+        try (NodeProcess first = NodeProcess.start(dir.resolve("first"), "");
+                NodeProcess second = startAtHost("--join " + first.joinAddress())) {
+            assertTrue(second.joinAddress().startsWith("127.0.0.2:"));
+            await().until(() -> Files.exists(dir.resolve("data/members")));
+        }
+        assertTrue(joinAddress("").startsWith("127.0.0.2:"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotTakeTheHostOfClientsForTheClusterWhereTheFileHasAnother() throws Exception {
+        Files.writeString(dir.resolve("own.conf"), "topgun.cluster.host = 127.0.0.3");
+        assertTrue(joinAddress("--cluster-port 0 --config own.conf").startsWith("127.0.0.3:"));
     }
 
     @Test

@@ -54,6 +54,11 @@ public final class Seeds {
         }
     }
 
+    /** Those of the node with this data directory. */
+    public static Seeds in(Path dataDir) {
+        return new Seeds(dataDir.resolve("members"));
+    }
+
     /** The first where it is not known: then what any other node has kept counts for more. */
     private static long generation(Path file) {
         try {
@@ -70,6 +75,11 @@ public final class Seeds {
     /** Whether this node has been in a cluster, or has met one. */
     public synchronized boolean knowsOthers() {
         return !kept.isEmpty() || !greater.isEmpty();
+    }
+
+    /** Whether a member was at this host, as this node itself. */
+    public synchronized boolean knowsOneAt(String host) {
+        return kept.keySet().stream().anyMatch(member -> member.startsWith(host + ":"));
     }
 
     /** Whether it knows of a node at another {@code host:port}. */

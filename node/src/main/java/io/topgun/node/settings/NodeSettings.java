@@ -53,6 +53,11 @@ public record NodeSettings(
      * @throws SettingsException if a key is unknown or a value invalid
      */
     public static NodeSettings load(Optional<Path> file, Map<String, Object> overrides) {
+        return load(file, overrides, Map.of());
+    }
+
+    /** The same with what follows from the command line, and counts only where the file says nothing. */
+    public static NodeSettings load(Optional<Path> file, Map<String, Object> overrides, Map<String, Object> implied) {
         try {
             Config reference = ConfigFactory.parseResources("topgun.conf")
                     .withFallback(ConfigFactory.defaultReferenceUnresolved());
@@ -60,6 +65,7 @@ public record NodeSettings(
             KnownKeys.check(given, reference.resolve());
             Config config = ConfigFactory.parseMap(overrides, "the command line")
                     .withFallback(given)
+                    .withFallback(ConfigFactory.parseMap(implied, "the command line"))
                     .withFallback(reference)
                     .resolve();
             KnownKeys.checkTimes(config, reference.resolve());
@@ -116,6 +122,11 @@ public record NodeSettings(
         }
         var unused = TlsFiles.validUntil(Path.of(dir));
         return config.withValue("pekko.remote.artery.transport", ConfigValueFactory.fromAnyRef("tls-tcp"));
+    }
+
+    /** Whether clients of other machines reach it, and their nodes do not. */
+    public boolean isJoinedOnlyHere() {
+        return isLoopback(cluster.host()) && !isLoopback(httpHost);
     }
 
     /** The configuration of Pekko with another port for the cluster. */
