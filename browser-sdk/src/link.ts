@@ -71,7 +71,7 @@ export class Link {
   #isHurried = false;
   /** Since one has taken it. */
   #refusedBy: string | undefined;
-  /** The last one, also of a node that was passed over. */
+  /** Of the last node that has proved good or was passed over; not of one that greets and sends on. */
   #welcome: Welcome | undefined;
   /** Runs out when an answer is late, a ping is due, or the back-off is over. */
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -126,7 +126,6 @@ export class Link {
         void this.#greet();
         return;
       case 'goLive':
-        this.#stableTimer = setTimeout(() => this.#beginAnew(), STABLE_AFTER_MS);
         this.#heard();
         return;
       case 'dropSocket':
@@ -141,7 +140,8 @@ export class Link {
   }
 
   /** No address counts as tried any more, and the back-off is at its least. */
-  #beginAnew(): void {
+  #beginAnew(welcome: Welcome): void {
+    this.#welcome = welcome;
     this.#attempt = 0;
     this.#addresses.settle();
   }
@@ -297,10 +297,11 @@ export class Link {
     const roundTripMs = this.#sinceAskedMs;
     this.#refusedBy = undefined;
     const isStepDown = this.#isStepDown(welcome);
-    this.#welcome = welcome;
-    if (isStepDown) this.#beginAnew();
+    if (isStepDown) this.#beginAnew(welcome);
     this.dispatch(isStepDown ? 'lost' : 'welcome');
-    if (this.#state === 'live') this.#listener.onLive(welcome, roundTripMs);
+    if (this.#state !== 'live') return;
+    this.#stableTimer = setTimeout(() => this.#beginAnew(welcome), STABLE_AFTER_MS);
+    this.#listener.onLive(welcome, roundTripMs);
   }
 
   /** Another node that reaches less than the last one may go on alone beyond a cut. The others are tried first, once. */

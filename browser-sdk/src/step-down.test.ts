@@ -13,6 +13,7 @@ const GONE = 'http://127.0.0.1:1';
 let majority: Peer;
 
 beforeEach(async () => {
+  vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
   majority = await Peer.start('majority');
   majority.highestLevel = 3;
 });
@@ -32,6 +33,7 @@ async function move(
   await until('it has read that', () => alone.of('PONG').length === 1);
   alone.drop();
   await until('it has moved', () => connection.nodeId === majority.name);
+  await vi.advanceTimersByTimeAsync(STABLE_AFTER_MS);
   const nodes: (string | undefined)[] = [];
   connection.subscribe(({ state, nodeId }) => state === 'live' && nodes.push(nodeId));
   return nodes;
@@ -39,7 +41,6 @@ async function move(
 
 describe('another node that reaches less than the last one', () => {
   it('is passed over, with whatever it tells', async () => {
-    vi.useFakeTimers({ shouldAdvanceTime: true, toFake: ['setTimeout', 'clearTimeout'] });
     const client = connect();
     await client.getMap('m').synced;
     const nodes = await move(client);
@@ -59,6 +60,16 @@ describe('another node that reaches less than the last one', () => {
     await majority.stop();
     await until('it is live again', () => nodes.length > 0);
     expect([nodes, alone.of('HELLO').length]).toEqual([[alone.name], 3]);
+  });
+
+  it('is stayed at though others greet with more, and send the client on', async () => {
+    const nodes = await move(connect());
+    majority.script = ({ type }) => {
+      if (type === 'HELLO') setTimeout(() => majority.drop(), 20);
+      return null;
+    };
+    majority.drop();
+    await until('it is live there', () => nodes.includes(alone.name));
   });
 
   it('is stayed at where it is the second of two', async () => {
