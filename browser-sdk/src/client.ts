@@ -302,7 +302,8 @@ export class TopGunClient implements Client {
 
   /** What the page has written already must not lose against what earlier ones have stored. */
   #resumeClock(highWaterMs: number): void {
-    const lateMs = highWaterMs + 1 - this.#clock.lowWaterMs;
+    // One more for pages that have gone on from there, and stored nothing but their writes.
+    const lateMs = highWaterMs + 2 - this.#clock.lowWaterMs;
     // A time that has come may be of other tabs: the store of a prerendered page opens only once that is shown.
     const isOfOthers = lateMs > BEHIND_MS_MAX && highWaterMs < this.#clock.nowMs();
     if (lateMs > 0 && !isOfOthers) this.#sender.postdate(lateMs);

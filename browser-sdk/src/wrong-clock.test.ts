@@ -155,6 +155,23 @@ describe('a page whose clock is behind that of the page before', () => {
     expect([map.get('last'), map.get('gone'), set.get('a')]).toEqual([2, undefined, ['kept']]);
   });
 
+  it('outdoes with an early write a page between them, which has stored only its writes', async () => {
+    const storage = new MemoryStore();
+    await storage.commit({ slices: [], settled: [], clockMs: Date.now() + HOUR });
+    const between = connect({ storage });
+    between.connection.pause();
+    await between.getMap('visits').loaded;
+    for (const visit of [1, 2]) await between.getMap('visits').set('last', visit).local;
+    await between.close();
+
+    const client = connect({ storage });
+    client.connection.pause();
+    const map = client.getMap('visits');
+    map.set('last', 3);
+    await map.loaded;
+    expect(map.get('last')).toBe(3);
+  });
+
   it('is made up for once, though the server greets before the store is open', async () => {
     const storage = new MemoryStore();
     await storage.commit({ slices: [], settled: [], clockMs: Date.now() - 1_000 });
@@ -194,14 +211,14 @@ describe('a page whose store opens late, as one that is prerendered', () => {
   });
 
   it('moves its first write just behind what is stored, however long ago it began', async () => {
-    expect(await stamps([25_000], 25_100)).toEqual([25_101]);
+    expect(await stamps([25_000], 25_100)).toEqual([25_102]);
   });
 
   it.each([
     ['by less than the opening takes', 300],
     ['by more', 5_000],
   ])('outdoes the page before, though the clock was set back %s', async (_, backMs) => {
-    expect(await stamps([0, 2_000], backMs)).toEqual([backMs + 1, backMs + 2_001]);
+    expect(await stamps([0, 2_000], backMs)).toEqual([backMs + 2, backMs + 2_002]);
   });
 });
 
