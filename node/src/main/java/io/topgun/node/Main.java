@@ -1,6 +1,7 @@
 package io.topgun.node;
 
 import ch.qos.logback.classic.Level;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.topgun.node.cluster.Seeds;
 import io.topgun.node.commands.BackupCommand;
@@ -114,16 +115,19 @@ public final class Main {
 
     /**
      * The host for clients is that for other nodes, too, if the flags speak of a cluster or the node was in one there. Not where the file
-     * has another one: it may be of a network that only nodes reach.
+     * has another one than the default: that may be of a network that only nodes reach.
      */
     private static NodeSettings settings(Optional<Path> file, Map<String, Object> overrides) {
-        if (!(overrides.get("topgun.http.host") instanceof String host)) {
-            return NodeSettings.load(file, overrides);
+        if (overrides.get("topgun.http.host") instanceof String host) {
+            Config given = NodeSettings.read(file, overrides);
+            boolean isOfCluster = overrides.containsKey("topgun.cluster.port")
+                    || overrides.containsKey("topgun.cluster.seeds")
+                    || Seeds.in(Path.of(given.getString("topgun.data-dir"))).knowsOneAt(host);
+            if (isOfCluster && given.getString("topgun.cluster.host").equals("127.0.0.1")) {
+                overrides.put("topgun.cluster.host", host);
+            }
         }
-        boolean isOfCluster = overrides.containsKey("topgun.cluster.port")
-                || overrides.containsKey("topgun.cluster.seeds")
-                || Seeds.in(NodeSettings.load(file, overrides).dataDir()).knowsOneAt(host);
-        return NodeSettings.load(file, overrides, isOfCluster ? Map.of("topgun.cluster.host", host) : Map.of());
+        return NodeSettings.load(file, overrides);
     }
 
     private static void start(Optional<Path> file, Map<String, Object> overrides) {

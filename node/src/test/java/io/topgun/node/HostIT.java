@@ -83,6 +83,10 @@ class HostIT {
     void shouldNotTakeTheHostOfClientsForTheClusterWhereTheFileHasAnother() throws Exception {
         Files.writeString(dir.resolve("own.conf"), "topgun.cluster.host = 127.0.0.3");
         assertTrue(joinAddress("--cluster-port 0 --config own.conf").startsWith("127.0.0.3:"));
+        Files.writeString(dir.resolve("own.conf"), "topgun.cluster.host = 127.0.0.1");
+        assertTrue(
+                joinAddress("--cluster-port 0 --config own.conf").startsWith("127.0.0.2:"),
+                "as in a copy of the reference");
     }
 
     @Test

@@ -53,21 +53,11 @@ public record NodeSettings(
      * @throws SettingsException if a key is unknown or a value invalid
      */
     public static NodeSettings load(Optional<Path> file, Map<String, Object> overrides) {
-        return load(file, overrides, Map.of());
-    }
-
-    /** The same with what follows from the command line, and counts only where the file says nothing. */
-    public static NodeSettings load(Optional<Path> file, Map<String, Object> overrides, Map<String, Object> implied) {
         try {
-            Config reference = ConfigFactory.parseResources("topgun.conf")
-                    .withFallback(ConfigFactory.defaultReferenceUnresolved());
+            Config reference = reference();
             Config given = file.map(SettingsFile::parse).orElse(ConfigFactory.empty());
             KnownKeys.check(given, reference.resolve());
-            Config config = ConfigFactory.parseMap(overrides, "the command line")
-                    .withFallback(given)
-                    .withFallback(ConfigFactory.parseMap(implied, "the command line"))
-                    .withFallback(reference)
-                    .resolve();
+            Config config = merged(given, overrides);
             KnownKeys.checkTimes(config, reference.resolve());
             // Not by its path, which cannot be asked for while it may be a substitution.
             boolean isTimed =
@@ -76,6 +66,22 @@ public record NodeSettings(
         } catch (ConfigException | IllegalArgumentException e) {
             throw new SettingsException("Invalid setting: " + e.getMessage());
         }
+    }
+
+    /** The same before any of it is judged. */
+    public static Config read(Optional<Path> file, Map<String, Object> overrides) {
+        return merged(file.map(SettingsFile::parse).orElse(ConfigFactory.empty()), overrides);
+    }
+
+    private static Config merged(Config given, Map<String, Object> overrides) {
+        return ConfigFactory.parseMap(overrides, "the command line")
+                .withFallback(given)
+                .withFallback(reference())
+                .resolve();
+    }
+
+    private static Config reference() {
+        return ConfigFactory.parseResources("topgun.conf").withFallback(ConfigFactory.defaultReferenceUnresolved());
     }
 
     /**
