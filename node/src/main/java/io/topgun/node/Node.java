@@ -250,7 +250,9 @@ final class Node {
         boolean isSettled = readiness.isSettledOnce();
         LongSummaryStatistics live = replicas.heapBytes();
         directory.memory(memory.of(live, isSettled));
-        if (isSettled && !membership.isEnding() && !directory.view().own().isLeaving()) {
+        boolean isAboutToEnd =
+                membership.isEnding() || membership.isOut(); // one that is downed stops its replicas first
+        if (isSettled && !isAboutToEnd && !directory.view().own().isLeaving()) {
             memory.keep(live);
         }
     }

@@ -46,6 +46,7 @@ public final class SyncRoute {
     private volatile List<String> nodes = List.of();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private volatile Level level;
+    private volatile int members;
     private volatile List<String> lost = List.of();
     /** Its own address while it has a fault and others take writes; else empty. */
     private volatile String sendsOnAt = "";
@@ -103,7 +104,11 @@ public final class SyncRoute {
         sendsOnAt = !view.own().fault().isEmpty() && view.othersTakeWrites()
                 ? view.own().url()
                 : "";
-        if (!isOut(view, nodes) && (!seen.equals(nodes) || reached != level)) {
+        if (isOut(view, members)) {
+            return;
+        }
+        members = view.nodes().size();
+        if (!seen.equals(nodes) || reached != level) {
             lost = lost(view, nodes, lost);
             nodes = seen;
             level = reached;
@@ -130,8 +135,8 @@ public final class SyncRoute {
     }
 
     /** A node that is downed sees all others go as it ends. Its clients need their addresses just then, and must not settle for one disk. */
-    static boolean isOut(ClusterView view, List<String> before) {
-        return !view.isComplete() && view.nodes().size() < before.size();
+    static boolean isOut(ClusterView view, int membersBefore) {
+        return !view.isComplete() && view.nodes().size() < membersBefore;
     }
 
     /**

@@ -48,12 +48,11 @@ class SyncRouteTest {
 
     @Test
     void shouldTellNothingOfTheOthersWhomItSeesGoWhenItIsDowned() {
-        List<String> all = SyncRoute.addresses(view("a", "b", "c"), List.of());
         ClusterView downed = new ClusterView(new NodeId("a", 1), List.of(leaving("a")), false);
-        assertTrue(SyncRoute.isOut(downed, all));
-        assertFalse(SyncRoute.isOut(view("a"), all), "they have left");
+        assertTrue(SyncRoute.isOut(downed, 3));
+        assertFalse(SyncRoute.isOut(view("a"), 3), "they have left");
         ClusterView joining = new ClusterView(new NodeId("a", 1), view("a", "b").nodes(), false);
-        assertFalse(SyncRoute.isOut(joining, List.of()));
+        assertFalse(SyncRoute.isOut(joining, 1));
     }
 
     @Test
