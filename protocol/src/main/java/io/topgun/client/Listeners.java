@@ -27,6 +27,7 @@ final class Listeners {
     }
 
     /** Takes note of a wait until its future is done, or cancelled. */
+    @SuppressWarnings("CollectionUndefinedEquality") // the very future is meant
     <T> CompletableFuture<T> await(CompletableFuture<T> wait) {
         waits.add(wait);
         var unused = wait.whenComplete((done, failure) -> waits.remove(wait));

@@ -36,8 +36,8 @@ final class Locks implements AutoCloseable {
         if (bytes == 0 || bytes > NAME_BYTES_MAX) {
             throw new ProtocolException(ErrorCode.INVALID_KEY, "Name of a lock of " + bytes + " bytes");
         }
-        if (NodeHttp.encoded(name)
-                .matches("\\.\\.?")) { // as a segment of an address it is resolved, however it is encoded
+        String segment = NodeHttp.encoded(name); // throws if it is no text
+        if (segment.matches("\\.\\.?")) { // it would be resolved, however it is encoded
             throw new ProtocolException(ErrorCode.INVALID_KEY, "No name of a lock: " + name);
         }
         return new FencedLock(name, this);
