@@ -157,12 +157,14 @@ describe('a page whose clock is behind that of the page before', () => {
 
   it('outdoes with an early write a page between them, which has stored only its writes', async () => {
     const storage = new MemoryStore();
-    await storage.commit({ slices: [], settled: [], clockMs: Date.now() + HOUR });
+    const checkpoint = { slices: [], settled: [], clockMs: Date.now() + HOUR };
+    await storage.commit(checkpoint);
     const between = connect({ storage });
     between.connection.pause();
     await between.getMap('visits').loaded;
     for (const visit of [1, 2]) await between.getMap('visits').set('last', visit).local;
     await between.close();
+    await storage.commit({ ...checkpoint, isRewound: true }); // as if it had been killed instead
 
     const client = connect({ storage });
     client.connection.pause();
