@@ -30,6 +30,7 @@ class RetentionLawsTest {
         /** When those entries were written that are still to be removed, by their keys. */
         private final List<Long> doomedMs = new ArrayList<>();
 
+        /** Of those that have not been live since: to catch up counts as being away. */
         private final Map<Machine, Long> stoppedMs = new HashMap<>();
 
         Run(long seed) {
@@ -63,8 +64,9 @@ class RetentionLawsTest {
                     replicas.deliver(random.nextInt(3));
                 }
             }
-            replicas.machines.stream().filter(stoppedMs::containsKey).forEach(this::start);
+            replicas.machines.stream().filter(machine -> !machine.isUp()).forEach(Machine::start);
             replicas.settle();
+            stoppedMs.clear();
         }
 
         private Machine any() {
@@ -76,17 +78,18 @@ class RetentionLawsTest {
             machine.stop();
         }
 
-        private void start(Machine machine) {
-            stoppedMs.remove(machine);
-            machine.start();
-        }
-
         private void step() {
             long nowMs = replicas.wallMs += 10;
             for (Machine machine : replicas.machines) {
-                if (!machine.isUp()
-                        && (random.nextInt(4) == 0 || nowMs - stoppedMs.getOrDefault(machine, 0L) >= AWAY_MS_MAX)) {
-                    start(machine);
+                boolean isOverdue = nowMs - stoppedMs.getOrDefault(machine, nowMs) >= AWAY_MS_MAX;
+                if (!machine.isUp() && (random.nextInt(4) == 0 || isOverdue)) {
+                    machine.start();
+                }
+                if (isOverdue) {
+                    replicas.deliverAll();
+                }
+                if (machine.isUp() && machine.own() == ReplicaState.LIVE) {
+                    stoppedMs.remove(machine);
                 }
                 long frontierMs = (nowMs - RETENTION_MS) / 25 * 25;
                 if (machine.own() == ReplicaState.LIVE && machine.state.isForgetting(frontierMs)) {
