@@ -24,7 +24,12 @@ final class LiveNotes {
     /** @param retention how long what was removed is remembered */
     LiveNotes(Duration retention) {
         this.retentionMs = retention.toMillis();
-        this.everyMs = Math.max(1, retentionMs / 10);
+        this.everyMs = everyMs(retention);
+    }
+
+    /** How old a note gets before the next one is made. */
+    static long everyMs(Duration retention) {
+        return Math.max(1, retention.toMillis() / 10);
     }
 
     /** It has recovered at this time, which is its origin unless it is known to have been live. */

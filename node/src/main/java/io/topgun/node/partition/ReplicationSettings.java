@@ -26,6 +26,8 @@ public record ReplicationSettings(
         Duration retention,
         Duration recoveryTimeout) {
     private static final int LOOKING_GROUPS = 4;
+    /** With fewer, as by a retention of seconds, {@link LiveNotes} would take the time between two for one in which the replica was halted. */
+    private static final int LOOKS_FOR_A_NOTE = 4;
 
     public ReplicationSettings {
         boolean allPositive = replicateTimeout.isPositive()
@@ -45,7 +47,8 @@ public record ReplicationSettings(
      * @param nowMs of the clock that all replicas of the node have
      */
     Duration untilLook(int partition, long nowMs) {
-        long everyMs = Math.max(LOOKING_GROUPS, askAgain.toMillis() * 2 / 5);
+        long forNotesMs = LiveNotes.everyMs(retention) / LOOKS_FOR_A_NOTE;
+        long everyMs = Math.max(LOOKING_GROUPS, Math.min(askAgain.toMillis() * 2 / 5, forNotesMs));
         long phaseMs = everyMs * (partition % LOOKING_GROUPS) / LOOKING_GROUPS;
         return Duration.ofMillis(everyMs - Math.floorMod(nowMs - phaseMs, everyMs));
     }

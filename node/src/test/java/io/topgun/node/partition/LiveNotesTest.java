@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LiveNotesTest {
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
@@ -102,5 +105,24 @@ class LiveNotesTest {
         assertNotes(List.of(), 142);
         assertNotes(List.of(143L), 143);
         assertEquals(143 * DAY_MS, state.originMs());
+    }
+
+    /** With a new origin it would have a sibling that returns keep all that was removed; without notes it would give up too much itself. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 10, 20, 30, 60, 600})
+    void shouldNotTakeTheTimeBetweenTwoLooksForAHalt(int retentionS) {
+        ReplicationSettings settings = Histories.replication(Duration.ofSeconds(retentionS));
+        LiveNotes notes = new LiveNotes(settings.retention());
+        Random random = new Random(retentionS);
+        long nowMs = DAY_MS;
+        state.apply(new Event.FrontierAdvanced(1)).apply(new Event.Live(nowMs, 7));
+        notes.isLive(true, state, nowMs);
+        for (int look = 0; look < 1_000; look++) {
+            nowMs += settings.untilLook(0, nowMs).toMillis() + random.nextInt(30); // timers are late
+            notes.at(nowMs, true, List.of(), state).forEach(state::apply);
+            assertEquals(7, state.originMs());
+            assertTrue(
+                    nowMs - state.liveMs() <= retentionS * 100L, "not noted for " + (nowMs - state.liveMs()) + " ms");
+        }
     }
 }
