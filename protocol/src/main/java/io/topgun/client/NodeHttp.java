@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import io.topgun.protocol.Bearer;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.net.URI;
@@ -32,7 +33,7 @@ final class NodeHttp {
                         URI.create(sync.resolve(resource).toString().replaceFirst("^ws", "http")))
                 .version(HttpClient.Version.HTTP_1_1)
                 .method(method, HttpRequest.BodyPublishers.noBody());
-        token.ifPresent(secret -> request.header("Authorization", bearer(secret)));
+        token.ifPresent(secret -> request.header("Authorization", Bearer.of(secret, "the token")));
         // The JDK completes its own future on the common pool, which the very work that a lock guards may keep busy.
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         HttpClient client = CLIENT.get();
@@ -53,15 +54,6 @@ final class NodeHttp {
             return null;
         });
         return answer;
-    }
-
-    /** Out of a file a token has a line break. Checked here, as the JDK's refusal would have it in its text, and so in a log. */
-    private static String bearer(String token) {
-        String stripped = token.strip();
-        if (stripped.chars().anyMatch(c -> c < ' ' || c > '~')) {
-            throw new IllegalArgumentException("the token has a character that no header takes");
-        }
-        return "Bearer " + stripped;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.topgun.node.commands;
 
+import io.topgun.protocol.Bearer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,7 +32,7 @@ record NodeRequest(String method, URI url, Duration patience) {
         HttpRequest.Builder request = HttpRequest.newBuilder(url).method(method, HttpRequest.BodyPublishers.noBody());
         String token = System.getenv("TOPGUN_TOKEN");
         if (token != null) {
-            request.header("Authorization", bearer(token));
+            request.header("Authorization", Bearer.of(token, "TOPGUN_TOKEN"));
         }
         try (HttpClient http =
                 HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE).build()) {
@@ -52,15 +53,6 @@ record NodeRequest(String method, URI url, Duration patience) {
         } finally {
             answer.cancel(true);
         }
-    }
-
-    /** Checked here, as the client's own refusal would have the token in its text. */
-    private static String bearer(String token) throws IOException {
-        String stripped = token.strip();
-        if (stripped.chars().anyMatch(c -> c < ' ' || c == 0x7f || c > 0xff)) {
-            throw new IOException("TOPGUN_TOKEN has a character that no header takes");
-        }
-        return "Bearer " + stripped;
     }
 
     /** Whether a node has given what was asked for. A proxy may say 200, too, with its page to sign in. */
