@@ -139,7 +139,7 @@ final class Clients implements AutoCloseable {
     void require(boolean condition, String otherwise) {
         for (Future<Integer> client : running) {
             if (client.state() == Future.State.FAILED) {
-                throw new IllegalStateException("A client has failed", client.exceptionNow());
+                throw new IllegalStateException("A client has failed: " + client.exceptionNow(), client.exceptionNow());
             }
         }
         if (!condition) {
