@@ -99,9 +99,12 @@ public record NodeSettings(
         Duration leaving = aDayAtMost(config, "topgun.cluster.leave-timeout").multipliedBy(12);
         Duration handing = aDayAtMost(config, "topgun.replica.replication.hand-over-timeout");
         String phases = "pekko.coordinated-shutdown.phases.";
-        Config timed = withTimeFor(leaving, phases + "before-service-unbind.timeout", config);
-        timed = withTimeFor(handing, phases + "cluster-sharding-shutdown-region.timeout", timed);
-        return withTimeFor(handing, "pekko.cluster.sharding.handoff-timeout", timed);
+        Duration givingUp = config.getDuration("pekko.cluster.split-brain-resolver.stable-after")
+                .plus(config.getDuration("pekko.cluster.failure-detector.acceptable-heartbeat-pause"));
+        Config timed = atLeast(leaving.multipliedBy(2), phases + "before-service-unbind.timeout", config);
+        timed = atLeast(handing.multipliedBy(2), phases + "cluster-sharding-shutdown-region.timeout", timed);
+        timed = atLeast(givingUp.plusSeconds(5), phases + "last-vote.timeout", timed);
+        return atLeast(handing.multipliedBy(2), "pekko.cluster.sharding.handoff-timeout", timed);
     }
 
     /** Pekko's timers take 497 days: a shutdown with a longer phase would end at once. */
@@ -113,8 +116,7 @@ public record NodeSettings(
         return time;
     }
 
-    private static Config withTimeFor(Duration needed, String path, Config config) {
-        Duration enough = needed.multipliedBy(2);
+    private static Config atLeast(Duration enough, String path, Config config) {
         return config.getDuration(path).compareTo(enough) < 0
                 ? config.withValue(path, ConfigValueFactory.fromAnyRef(enough))
                 : config;

@@ -320,6 +320,15 @@ class NodeSettingsTest {
                 phases.getDuration("cluster-sharding-shutdown-region.timeout").toSeconds() > 60);
     }
 
+    /** Else who stays would count two that are lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"split-brain-resolver.stable-after", "failure-detector.acceptable-heartbeat-pause"})
+    void shouldKeepANodeThatLeavesUntilASilentOneIsGivenUp(String time) throws IOException {
+        Config config = load("pekko.cluster." + time + " = 20s").config();
+        Duration lastVote = config.getDuration("pekko.coordinated-shutdown.phases.last-vote.timeout");
+        assertTrue(lastVote.toSeconds() >= 27, lastVote.toString());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"topgun.cluster.leave-timeout", "topgun.replica.replication.hand-over-timeout"})
     void shouldRefuseATimeToLeaveThatNoTimerTakes(String time) {
