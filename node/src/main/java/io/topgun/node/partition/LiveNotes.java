@@ -43,11 +43,23 @@ final class LiveNotes {
 
     /** It is live or not from now on, which no sibling knows yet: none may take the origin of one that was away for long. */
     void isLive(boolean now, PartitionState state, long nowMs) {
-        if (now && !isLive && !state.isCopying() && state.liveMs() > 0 && nowMs - state.liveMs() > 2 * everyMs) {
+        if (now && !isLive && !state.isCopying() && isOverdue(state, nowMs)) {
             state.originIs(nowMs); // it may be live alone, and lack what has grown old since
         }
         isLive = now;
         hasLooked &= now;
+    }
+
+    /**
+     * Its {@linkplain PartitionState#originMs origin}, or one that nobody has if it was halted for long: it may be live alone, and lack what has
+     * grown old since. It keeps its own meanwhile, by which it gives up what was removed if it hears that the others went on.
+     */
+    long originToTell(PartitionState state, long nowMs) {
+        return isOverdue(state, nowMs) ? Long.MAX_VALUE : state.originMs();
+    }
+
+    private boolean isOverdue(PartitionState state, long nowMs) {
+        return state.liveMs() > 0 && nowMs - state.liveMs() > 2 * everyMs;
     }
 
     /**

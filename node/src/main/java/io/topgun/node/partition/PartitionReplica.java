@@ -212,7 +212,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
                 });
                 yield Effect().none();
             }
-            case ReadRoots read -> answer(read.replyTo(), reader.roots(read));
+            case ReadRoots read -> answer(read.replyTo(), replicator.roots(read, state));
             case ReadDigests read -> answer(read.replyTo(), reader.digests(read));
             case ReadBuckets read -> answer(read.replyTo(), reader.buckets(read));
             case ReadKeys read -> answer(read.replyTo(), reader.keys(read));

@@ -89,10 +89,6 @@ final class Reader {
         return bytes;
     }
 
-    Roots roots(PartitionReplica.ReadRoots read) {
-        return Roots.of(partition, state, read);
-    }
-
     ReadReply digests(PartitionReplica.ReadDigests read) {
         return digests(read.tag(), read.map(), read.depth(), read.width());
     }

@@ -116,6 +116,11 @@ final class Replicator {
         return isLive() ? batch : Apply.refuseOlder(batch, Math.max(oldMs, state.frontierMs()));
     }
 
+    Roots roots(PartitionReplica.ReadRoots read, PartitionState state) {
+        return Roots.of(
+                partition, state, notes.originToTell(state, ports.clock().nowMs()), read);
+    }
+
     Outcome on(Replication command, PartitionState state) {
         Outcome outcome = Outcome.NONE;
         switch (command) {

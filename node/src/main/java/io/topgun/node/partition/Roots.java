@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
  *
  * @param seq of the replica when it answered
  * @param frontierMs at which it was pruned
- * @param originMs see {@link PartitionState#originMs}
+ * @param originMs see {@link LiveNotes#originToTell}
  * @param digest of all its maps together
  * @param more whether maps follow behind the last of these
  */
@@ -31,7 +31,7 @@ public record Roots(
     }
 
     /** The digests of as many of the maps as there is room for, at least one. */
-    static Roots of(int partition, PartitionState state, PartitionReplica.ReadRoots read) {
+    static Roots of(int partition, PartitionState state, long originMs, PartitionReplica.ReadRoots read) {
         long[] buckets = state.bucketDigests();
         long digest = digest(buckets);
         List<Root> roots = new ArrayList<>();
@@ -48,7 +48,7 @@ public record Roots(
                 bytes += root.approximateBytes();
             }
         }
-        return new Roots(read.tag(), partition, state.seq(), state.frontierMs(), state.originMs(), digest, roots, more);
+        return new Roots(read.tag(), partition, state.seq(), state.frontierMs(), originMs, digest, roots, more);
     }
 
     private static List<String> mayDiffer(Set<String> maps, long[] own, PartitionReplica.ReadRoots read) {

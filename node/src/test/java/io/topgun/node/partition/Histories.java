@@ -135,6 +135,14 @@ final class Histories {
                 Duration.ofMinutes(15));
     }
 
+    /** Those who run see the days go by. Where a write moves the day at once they were halted meanwhile. */
+    static void liveUntil(long ms, SimulatedReplicas replicas) {
+        while (replicas.wallMs < ms) {
+            replicas.wallMs = Math.min(ms, replicas.wallMs + 20);
+            replicas.pass(1_000);
+        }
+    }
+
     static Apply frame(List<Op> ops, long stampMsMax) {
         return new Apply(ops, stampMsMax, new Submission(1, Level.PERSISTED, done -> {}));
     }

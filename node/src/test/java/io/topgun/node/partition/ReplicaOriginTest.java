@@ -102,6 +102,33 @@ class ReplicaOriginTest {
         }
     }
 
+    /** That one was not stopped but halted, as a machine that is suspended, and nobody is there to tell it when it wakes. */
+    @Test
+    void shouldKeepWhatOneLacksThatHasJustWokenAndForgottenSomething() {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine away = replicas.machines.getFirst();
+        SimulatedReplicas.Machine halted = replicas.machines.getLast();
+        replicas.machines.forEach(SimulatedReplicas.Machine::start);
+        halted.write("before", removed(10));
+        replicas.settle();
+        replicas.cut(away.index, halted.index);
+        replicas.deliverAll();
+        away.write("meanwhile", value(20, 1));
+        for (int ms = 20; ms <= 200; ms += 20) {
+            away.write("k", value(ms, 1));
+            away.take(new Replication.FollowTick());
+        }
+        away.stop();
+        replicas.heal();
+        halted.write("woken", value(900, 1));
+        halted.advanceFrontier(650);
+        away.start();
+        replicas.settle();
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            assertTrue(Histories.content(machine.state).keySet().containsAll(Set.of("m/meanwhile", "m/k")));
+        }
+    }
+
     /** That one gave up waiting for it in the midst of its copy; and has not taken the rest either if it was back for a moment. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -166,6 +193,7 @@ class ReplicaOriginTest {
             replicas.deliverAll();
         }
         old.getFirst().write("before", removed(410));
+        Histories.liveUntil(900, replicas);
         old.getFirst().write("later", value(900, 1));
         old.getFirst().advanceFrontier(650);
         replicas.settle();
@@ -220,6 +248,7 @@ class ReplicaOriginTest {
         away.stop();
         there.start();
         replicas.settle();
+        Histories.liveUntil(950, replicas);
         there.write("new", value(950, 1));
         there.advanceFrontier(700);
         away.start();

@@ -37,6 +37,7 @@ class ReturningReplicaTest {
         away.write("k", value(100, 1));
         replicas.settle();
         away.stop();
+        Histories.liveUntil(800, replicas);
         there.write("k", removed(200));
         there.advanceFrontier(700);
         Cell object = FieldsCell.set(Stamp.of(800, 0, "w"), Life.FOREVER, new String[] {"f"}, new byte[] {1});
@@ -70,6 +71,7 @@ class ReturningReplicaTest {
             there.start();
             replicas.settle();
         }
+        Histories.liveUntil(400, replicas);
         there.write("gone", removed(200));
         there.write("k", value(400, 1));
         there.advanceFrontier(300);
@@ -205,6 +207,7 @@ class ReturningReplicaTest {
         }
         replicas.settle();
         away.stop();
+        Histories.liveUntil(800, replicas);
         for (int i = 0; i < 20; i++) {
             there.write(List.of(new Op(0, "m" + i, "gone", removed(200))), level -> {});
         }

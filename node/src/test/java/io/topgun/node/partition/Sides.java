@@ -124,7 +124,7 @@ final class Sides {
         Reader reader = new Reader(9, source);
         exchanges++;
         Object answer = switch (question) {
-            case PartitionReplica.ReadRoots read -> reader.roots(read);
+            case PartitionReplica.ReadRoots read -> Roots.of(9, source, source.originMs(), read);
             case PartitionReplica.ReadDigests read -> reader.digests(read);
             case PartitionReplica.ReadKeys read -> reader.keys(read);
             case PartitionReplica.PickCells pick -> reader.cells(pick);

@@ -354,18 +354,17 @@ final class SimulatedReplicas {
     private void deliver(Message message, Machine machine) {
         Reader reader = new Reader(0, machine.state);
         NodeId back = message.from().info.id();
+        Replicator replicator = machine.replicator.orElseThrow();
         Consumer<ReadReply> reply = told -> answer(machine, back, new Replication.CellsTold(told));
         switch (message.command()) {
             case Replication.SiblingsChanged changed -> machine.take(new Replication.SiblingsChanged(view(machine)));
             case Replication told -> {
-                if (told instanceof Replication.Shipment shipment) {
-                    shippedBytes += shipment.bytes();
-                }
+                shippedBytes += told instanceof Replication.Shipment shipment ? shipment.bytes() : 0;
                 machine.take(told);
             }
             case PartitionReplica.Drain drain -> machine.turn(List.of());
             case PartitionReplica.ReadRoots read ->
-                answer(machine, back, new Replication.RootsTold(reader.roots(read)));
+                answer(machine, back, new Replication.RootsTold(replicator.roots(read, machine.state)));
             case PartitionReplica.Read read -> reader.read(read, reply);
             case PartitionReplica.ReadDigests read -> reply.accept(reader.digests(read));
             case PartitionReplica.ReadBuckets read -> reply.accept(reader.buckets(read));
