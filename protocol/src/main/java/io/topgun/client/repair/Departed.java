@@ -3,6 +3,7 @@ package io.topgun.client.repair;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
+import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Selection;
@@ -98,8 +99,21 @@ final class Departed {
         return Optional.ofNullable(entries.get(key)).filter(Left::isWhole).map(Left::cell);
     }
 
+    /** Forgets all that the frontier has passed: nobody tells of its removal, of which the server may keep no trace by now. */
     void prune(long frontierMs) {
-        entries.replaceAll((key, left) -> new Left(left.cell.pruned(frontierMs).orElse(left.cell), left.isWhole));
-        entries.values().removeIf(left -> left.cell.pruned(frontierMs).isEmpty());
+        entries.values().removeIf(left -> after(frontierMs, left.cell).isEmpty());
+        entries.replaceAll((key, left) -> {
+            Cell rest = after(frontierMs, left.cell).orElseThrow();
+            return new Left(rest, left.isWhole && rest.equals(left.cell));
+        });
+    }
+
+    /** What would be left of an entry that was deleted at the frontier. */
+    private static Optional<Cell> after(long frontierMs, Cell cell) {
+        if (cell instanceof FieldsCell object) {
+            Stamp last = Stamp.of(frontierMs, Stamp.COUNTER_MAX, "z");
+            return object.merge(FieldsCell.delete(last)).pruned(frontierMs);
+        }
+        return Optional.of(cell).filter(it -> it.newestMs() > frontierMs);
     }
 }

@@ -1,32 +1,76 @@
 package io.topgun.client.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
-import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.Selection;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SliceTest {
     /** As where many are changed at once while a large chunk is on its way from another node. */
     @Test
     void shouldBringBackNoneOfManyThatHaveLeftWhenAnOlderChunkComesBehind() {
-        Slice slice =
-                new Slice(new CellCodec(), (key, before, after, delta) -> {}, Selection.of("m?{\"list\":\"todo\"}"));
+        Slice slice = ofFirstList();
         List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
         keys.forEach(key -> slice.merge(key, FieldsCell.delete(Stamp.of(2, 0, "w"))));
-        FieldsCell todo = FieldsCell.set(
-                Stamp.of(1, 0, "w"),
-                Life.FOREVER,
-                new String[] {"list"},
-                new CborWriter().text("todo").toByteArray());
-        keys.forEach(key -> slice.merge(key, todo));
-        slice.merge("another", todo);
+        keys.forEach(key -> slice.merge(key, card("list")));
+        slice.merge("another", card("list"));
         assertEquals(1, slice.size());
+    }
+
+    /** Nobody is told of a field that is removed while its entry is not selected, and what shows that is forgotten one day. */
+    @ParameterizedTest(name = "it left at {0}")
+    @ValueSource(longs = {2, 4})
+    void shouldBringBackNoFieldThatWasRemovedAndForgottenWhileItsEntryWasAway(long leftMs) {
+        Slice slice = ofFirstList();
+        slice.merge("k", card("list", "owner"));
+        slice.merge("k", farewell(leftMs));
+        slice.prune(3);
+        FieldsCell back = card("list").merge(toList(5, 1));
+        slice.merge("k", back);
+        assertEquals(Optional.of(back), slice.get("k"));
+    }
+
+    @Test
+    void shouldRememberThatAnOldEntryHasLeftButNotAsAllThatItIs() {
+        Slice slice = ofFirstList();
+        slice.merge("k", card("list"));
+        slice.merge("k", farewell(4));
+        slice.prune(0);
+        assertTrue(slice.unselected("k").isPresent());
+        slice.prune(3);
+        assertEquals(Optional.empty(), slice.unselected("k"));
+        slice.merge("k", card("list"));
+        assertEquals(Optional.empty(), slice.get("k"));
+    }
+
+    private static Slice ofFirstList() {
+        return new Slice(new CellCodec(), (key, before, after, delta) -> {}, Selection.of("m?{\"list\":1}"));
+    }
+
+    /** Each of its fields holds 1. */
+    private static FieldsCell card(String... fields) {
+        byte[] ones = new byte[fields.length];
+        Arrays.fill(ones, (byte) 1);
+        return FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, fields, ones);
+    }
+
+    private static FieldsCell toList(long ms, int list) {
+        return FieldsCell.update(Stamp.of(ms, 0, "w"), new String[] {"list"}, new byte[] {(byte) list});
+    }
+
+    private static Cell farewell(long ms) {
+        return Selection.farewell(card("list").merge(toList(ms, 2)), List.of("list"));
     }
 }
