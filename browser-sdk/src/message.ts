@@ -58,7 +58,7 @@ export interface Fetch {
   readonly depth: number;
   readonly buckets: readonly number[];
   /** How much of each digest is wanted, 1 to 8 bytes. */
-  readonly width?: number;
+  readonly width?: number | undefined;
 }
 
 /** What the digests of a bucket's cells begin with, one behind the other, ascending. */

@@ -1,4 +1,3 @@
-import type { Entry } from './block-codec.ts';
 import type { Cell } from './cell.ts';
 import { differingBuckets, prefixBytes } from './digest.ts';
 import { join } from './join.ts';
@@ -68,7 +67,11 @@ export class Repair {
     this.#partition = partition;
     this.#plan = plan;
     this.#receding = receding;
-    this.#slice.observer = (key, cell) => this.#observe(key, cell);
+    // What is replaced must not lose the live changes of this partition.
+    this.#slice.observer = (key, cell) => {
+      this.#isOvertaken = true;
+      this.#since.set(key, join(this.#since.get(key), cell));
+    };
     // Else live changes would move its position past what is still to be repaired.
     this.#slice.isCaughtUp = false;
   }
@@ -145,9 +148,10 @@ export class Repair {
     const { entries } = message.block;
     const kept = new Set(entries.map((entry) => entry.key));
     const isAnswered = (key: string): boolean => buckets.has(bucketOf(key, this.#depth));
-    const own = Array.from(this.#slice.cells, ([key]) => key);
-    this.#drop(own.filter((key) => isAnswered(key) && !kept.has(key)));
-    this.#put(entries.filter(({ key }) => isAnswered(key)));
+    for (const [key] of [...this.#slice.cells]) {
+      if (isAnswered(key) && !kept.has(key)) this.#set(key, undefined);
+    }
+    for (const { key, cell } of entries) if (isAnswered(key)) this.#set(key, cell);
     if (this.#awaited.size > 0) return buckets.size === 0 ? null : this.#askBuckets();
     return this.#end(this.#isThorough || this.#depth === 0);
   }
@@ -174,12 +178,14 @@ export class Repair {
     for (const { bucket, prefixes } of message.prefixes) {
       const wanted = this.#wanted.get(bucket);
       for (const prefix of prefixSet(prefixes, message.width)) {
-        isAnswered = wanted?.delete(prefix) === true || isAnswered;
+        if (wanted?.delete(prefix)) isAnswered = true;
       }
       if (wanted?.size === 0) this.#wanted.delete(bucket);
     }
-    for (const { key } of message.block.entries) this.#surplus.delete(key);
-    this.#put(message.block.entries);
+    for (const { key, cell } of message.block.entries) {
+      this.#surplus.delete(key);
+      this.#set(key, cell);
+    }
     return isAnswered ? this.#pick() : null;
   }
 
@@ -210,7 +216,7 @@ export class Repair {
       return { type: 'PICK', ...this.#place(), width: this.#plan.keyWidth, prefixes };
     }
     // What changed live may only have another digest there.
-    this.#drop([...this.#surplus].filter((key) => !this.#since.has(key)));
+    for (const key of this.#surplus) if (!this.#since.has(key)) this.#set(key, undefined);
     return this.#check();
   }
 
@@ -248,13 +254,16 @@ export class Repair {
   }
 
   #fetch(buckets: readonly number[], width?: number): Fetch {
-    const question = { type: 'FETCH', ...this.#place(), buckets } as const;
-    return width === undefined ? question : { ...question, width };
+    return { type: 'FETCH', ...this.#place(), buckets, width };
   }
 
   #place(): Omit<Fetch, 'type' | 'buckets' | 'width'> {
-    const { name } = this.#replica;
-    return { subId: this.#subId, map: name, partition: this.#partition, depth: this.#depth };
+    return {
+      subId: this.#subId,
+      map: this.#replica.name,
+      partition: this.#partition,
+      depth: this.#depth,
+    };
   }
 
   /** Those of the buckets that were asked for, which no longer are. */
@@ -278,20 +287,6 @@ export class Repair {
       found.get(bucketOf(key, this.#depth))?.set(key, cells.prefixOf(key, width));
     }
     return found;
-  }
-
-  /** A live change of this partition, which what is replaced must not lose. */
-  #observe(key: string, cell: Cell): void {
-    this.#isOvertaken = true;
-    this.#since.set(key, join(this.#since.get(key), cell));
-  }
-
-  #put(entries: readonly Entry[]): void {
-    for (const { key, cell } of entries) this.#set(key, cell);
-  }
-
-  #drop(keys: readonly string[]): void {
-    for (const key of keys) this.#set(key, undefined);
   }
 
   /** Replaces a confirmed cell by what an answer says, and by what came live. */
