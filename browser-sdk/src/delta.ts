@@ -1,6 +1,6 @@
 import { type Cell, isVisible, lifeOf } from './cell.ts';
 import { type CounterCell, counted, counterCell, SHARE_MS, type Share } from './counter-cell.ts';
-import { invalidValue, TopGunError } from './error.ts';
+import { invalidValue, TopGunError, tooLarge } from './error.ts';
 import { fieldsCell, objectOf } from './fields-cell.ts';
 import { FOREVER, type Life } from './life.ts';
 import { isKey, type Limits } from './limits.ts';
@@ -88,7 +88,7 @@ function changedFields(input: unknown, limits: Limits): Field[] {
 }
 
 /** A tombstone of the kind that is there. */
-export function deleteDelta(kind: 'value' | 'fields', stamp: Stamp): Cell {
+export function deleteDelta(kind: Cell['kind'] | undefined, stamp: Stamp): Cell {
   if (kind === 'value') return valueCell(stamp, undefined, FOREVER);
   return fieldsCell({ stamp, present: false, life: FOREVER }, [], [], null);
 }
@@ -153,7 +153,7 @@ export function touchDelta(cell: Cell | undefined, nowMs: number): Cell | null {
   const { expiresMs, idleMs, touchedMs } = lifeOf(cell);
   const isExpired = expiresMs !== 0 && nowMs >= expiresMs;
   if (idleMs === 0 || nowMs <= touchedMs || isExpired || !isVisible(cell, touchedMs)) return null;
-  const life = { ...lifeOf(cell), touchedMs: nowMs };
+  const life = { expiresMs, idleMs, touchedMs: nowMs };
   if (cell.kind === 'value') return valueCell(cell, cell.value, life);
   if (cell.kind !== 'fields' || cell.base === null) return null;
   return fieldsCell({ ...cell.base, life }, [], [], null);
@@ -191,7 +191,7 @@ function fieldsOf(input: { readonly [name: string]: unknown }, limits: Limits): 
 function checked(input: unknown, limits: Limits): Value {
   const value = normalize(input, limits.depthMax);
   if (mayExceed(value, limits.valueBytesMax) && encodeValue(value).length > limits.valueBytesMax) {
-    throw new TopGunError('VALUE_TOO_LARGE', `more than ${limits.valueBytesMax} bytes`);
+    throw tooLarge(limits.valueBytesMax);
   }
   return value;
 }

@@ -64,6 +64,10 @@ export function invalidOption(text: string): TopGunError {
   return new TopGunError('INVALID_OPTION', text);
 }
 
+export function tooLarge(bytesMax: number): TopGunError {
+  return new TopGunError('VALUE_TOO_LARGE', `more than ${bytesMax} bytes`);
+}
+
 export function storageFailed(cause: unknown): TopGunError {
   return new TopGunError('STORAGE_FAILED', String(cause));
 }

@@ -39,10 +39,7 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
         replica().cell(key)?.kind === 'fields',
       );
     },
-    delete: (key) =>
-      change(key, (stamp, _, cell) =>
-        deleteDelta(cell?.kind === 'value' ? 'value' : 'fields', stamp),
-      ),
+    delete: (key) => change(key, (stamp, _, cell) => deleteDelta(cell?.kind, stamp)),
     touch: (key) => change(key, (stamp, _, cell) => touchDelta(cell, stamp.ms)),
   });
 }

@@ -46,12 +46,6 @@ export interface PendingOp extends Omit<NewOp, 'cell' | 'stamp'> {
  */
 export const BATCH_BYTES = 65_536;
 
-/** What a frame of operations may hold at most. */
-export interface BatchLimits {
-  readonly opsMax: number;
-  readonly bytesMax: number;
-}
-
 /**
  * Which operations are unsent, and which are in flight: each is sent once, and again only when it is
  * known to be neither acknowledged nor on its way.
@@ -86,8 +80,8 @@ export class OutboxState {
     const take = (op: PendingOp | undefined): void => {
       if (op?.state === 'in-flight') found.push(op);
     };
-    for (let i = 0; i + 1 < runs.length; i += 2) {
-      const [first = 0, count = 0] = [runs[i], runs[i + 1]];
+    for (let i = 0; i < runs.length; i += 2) {
+      const [first = 0, count = 0] = runs.slice(i, i + 2);
       if (count <= this.#ops.size) {
         for (let id = first; id < first + count; id++) take(this.#ops.get(id));
       } else {
@@ -124,13 +118,13 @@ export class OutboxState {
     this.#unsent.add(op);
   }
 
-  /** The next operations to send, now in flight. */
-  nextBatch(limits: BatchLimits): PendingOp[] {
+  /** The next operations to send, as many as a frame may hold, now in flight. */
+  nextBatch(opsMax: number, bytesMax: number): PendingOp[] {
     const batch: PendingOp[] = [];
     let bytes = 0;
     for (const op of this.#unsent) {
       bytes += frameBytesOf(op);
-      if (batch.length === limits.opsMax || (batch.length > 0 && bytes > limits.bytesMax)) break;
+      if (batch.length === opsMax || (batch.length > 0 && bytes > bytesMax)) break;
       this.#unsent.delete(op);
       op.state = 'in-flight';
       op.mayBeTaken = true;

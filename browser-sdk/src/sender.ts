@@ -3,7 +3,7 @@ import { Bases, entryOf } from './bases.ts';
 import { blockOf } from './block-codec.ts';
 import { encodeCanonical } from './cell-writer.ts';
 import { wholeOf } from './delta.ts';
-import { rejectionOf, TopGunError } from './error.ts';
+import { rejectionOf, type TopGunError, tooLarge } from './error.ts';
 import { type Ack, type Level, runsOf, type Welcome } from './message.ts';
 import { type NewOp, pending } from './new-op.ts';
 import { LEVELS } from './options.ts';
@@ -134,8 +134,9 @@ export class Sender {
   }
 
   #goOn(): void {
-    const { clock } = this.#settings;
-    if (this.#level !== 0 && this.#fromFuture.length === 0) this.#restampFuture(clock.nowMs());
+    if (this.#level !== 0 && this.#fromFuture.length === 0) {
+      this.#restampFuture(this.#settings.clock.nowMs());
+    }
     this.#settings.changed();
     this.flush();
   }
@@ -207,7 +208,7 @@ export class Sender {
     const opsMax = this.#settings.limits().opsPerFrameMax;
     const bytesMax = Math.min(BATCH_BYTES, this.#opBytesMax);
     while (this.outbox.inFlightBytes < IN_FLIGHT_BYTES) {
-      const batch = this.outbox.nextBatch({ opsMax, bytesMax });
+      const batch = this.outbox.nextBatch(opsMax, bytesMax);
       if (batch.length === 0) break;
       for (const op of batch) op.mayBeEarly = this.#isEarly(op);
       const runs = runsOf(batch.map((op) => op.id));
@@ -390,8 +391,4 @@ export class Sender {
     }
     refresh(ops, this.#settings.replicasOf);
   }
-}
-
-function tooLarge(bytesMax: number): TopGunError {
-  return new TopGunError('VALUE_TOO_LARGE', `more than ${bytesMax} bytes`);
 }
