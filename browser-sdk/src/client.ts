@@ -96,7 +96,10 @@ export class TopGunClient implements Client {
           this.#notices.review();
           this.#connection.changed();
         },
-        onUnsend: () => this.#goOffline(),
+        onUnsend: () => {
+          this.#subscriptions.goOffline();
+          this.#sender.goOffline();
+        },
         onError: (error) => this.#connection.fail(error),
       },
     );
@@ -312,16 +315,12 @@ export class TopGunClient implements Client {
 
   /** What was written before the first contact was stamped by a clock that may have been behind. */
   #correctClock(serverMs: number, roundTripMs: number): void {
-    const [isFirst, beforeMs] = [this.#clock.offsetMs === undefined, this.#clock.nowMs()];
+    const isFirst = this.#clock.offsetMs === undefined;
+    const beforeMs = this.#clock.nowMs();
     this.#clock.correct(serverMs, roundTripMs);
     const nowMs = this.#clock.nowMs();
     const lateMs = nowMs - Math.max(beforeMs, this.#clock.highWaterMs);
     if (isFirst && lateMs > BEHIND_MS_MAX) this.#sender.postdate(lateMs);
-  }
-
-  #goOffline(): void {
-    this.#subscriptions.goOffline();
-    this.#sender.goOffline();
   }
 
   #handle(messages: readonly (Message | Unknown)[]): void {

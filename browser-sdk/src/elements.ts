@@ -72,7 +72,7 @@ export const code: Element<WireCode> = {
 
 /** first, count, first, count, … */
 export const runs: Element<readonly number[]> = {
-  write: (writer, value) => list(uint).write(writer, value),
+  write: list(uint).write,
   read: (reader) => {
     const value = list(uint).read(reader);
     if (value.length % 2 !== 0) throw malformed('a wrong length');
@@ -128,7 +128,7 @@ export const storeId: Element<string> = {
   },
 };
 
-export const block: Element<Block> = { write: writeBlock, read: (reader) => readBlock(reader) };
+export const block: Element<Block> = { write: writeBlock, read: readBlock };
 
 /** One whose cells are not read before somebody asks for them. */
 export const lazyBlock: Element<Block> = {

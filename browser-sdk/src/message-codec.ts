@@ -26,7 +26,7 @@ import {
   width,
 } from './elements.ts';
 import { malformed, TopGunError } from './error.ts';
-import { DEFAULT_LIMITS, type Limits } from './limits.ts';
+import type { Limits } from './limits.ts';
 import type { Message, OpRejection, PositionGroup, Prefixes, Unknown } from './message.ts';
 import { compareBytes } from './value-order.ts';
 
@@ -164,10 +164,7 @@ export function encodeFrame(messages: readonly Message[]): Uint8Array<ArrayBuffe
 }
 
 /** The messages of a frame. Elements behind those that are known are skipped. */
-export function decodeFrame(
-  frame: Uint8Array,
-  limits: Limits = DEFAULT_LIMITS,
-): (Message | Unknown)[] {
+export function decodeFrame(frame: Uint8Array, limits?: Limits): (Message | Unknown)[] {
   const reader = new CborReader(frame, limits);
   const messages: (Message | Unknown)[] = [];
   try {

@@ -63,9 +63,7 @@ export class Storage {
     const store = await this.store;
     const isFirst = !this.#hasLooked;
     this.#hasLooked = true;
-    const failed = (error: unknown): void => {
-      this.#onError(storageFailed(error));
-    };
+    const failed = (error: unknown): void => this.#onError(storageFailed(error));
     try {
       for (const writer of await store.writers()) {
         if (writer === this.#writer || this.#isClosed) continue;

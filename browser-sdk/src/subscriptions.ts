@@ -194,8 +194,8 @@ export class Subscriptions {
     frontierMs?: number,
   ): void {
     this.#prune(replica, partition, position, frontierMs);
-    const slice = replica.slices[partition];
-    if (slice === undefined || repairs.has(partition)) return;
+    const slice = replica.slices[partition] as Slice;
+    if (repairs.has(partition)) return;
     // A position alone is not worth a rewrite of the slice; the first one is.
     if (slice.position === null) replica.dirty.add(partition);
     slice.position = position;

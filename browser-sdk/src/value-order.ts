@@ -16,7 +16,8 @@ export function compareValues(a: Value | undefined, b: Value | undefined): numbe
   if (Object.is(a, b)) return 0;
   if (a === undefined) return -1;
   if (b === undefined) return 1;
-  const [left, right] = [encodeValue(a), encodeValue(b)];
+  const left = encodeValue(a);
+  const right = encodeValue(b);
   const length = Math.min(left.length, right.length);
   return compareBytes(left, 0, right, 0, length) || left.length - right.length;
 }
