@@ -9,6 +9,7 @@ import { blockOf } from './block-codec.ts';
 import type { Cell } from './cell.ts';
 import type { TopGunClient } from './client.ts';
 import { setDelta, updateDelta } from './delta.ts';
+import { join } from './join.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -25,12 +26,16 @@ const MILK = { list: 'todo', text: 'milk' };
 const DONE = { ...MILK, list: 'done' };
 
 const stampAt = (ms: number) => ({ ms, counter: 0, writer: 'other' });
-const set = (ms: number, card: Card): Cell => setDelta(card, stampAt(ms), FOREVER, DEFAULT_LIMITS);
+const set = (ms: number, card: Partial<Card>) =>
+  setDelta(card, stampAt(ms), FOREVER, DEFAULT_LIMITS);
 const update = (ms: number, fields: Partial<Card>): Cell =>
   updateDelta(fields, stampAt(ms), DEFAULT_LIMITS);
 
 const column = (client: TopGunClient, list: string): LiveMap<Card> =>
   client.getMap<Card>('cards', { where: { list } });
+
+const todoAt = (nowMs: () => number): Replica =>
+  new Replica('cards?{"list":"todo"}', 'map', nowMs, () => {});
 
 /** A chunk of what a subscriber is first sent. */
 function sendChunk(map: string, key: string, cell: Cell): void {
@@ -346,29 +351,35 @@ describe('what is written through a selection', () => {
   });
 });
 
-it('what has left a selection is forgotten once the frontier has passed it', () => {
-  const replica = new Replica(
-    'cards?{"list":"todo"}',
-    'map',
-    () => 50,
-    () => {},
-  );
-  const partition = partitionOf('a');
-  // Of a kind that would win over what is there later.
-  replica.confirm(partition, 'a', valueCell(stampAt(2), DONE, FOREVER));
-  replica.prune(partition, 3);
-  replica.confirm(partition, 'a', set(4, MILK));
-  expect(replica.get('a')).toEqual(MILK);
+describe('what has left a selection', () => {
+  /** The entry, of which some cells came before the frontier at 3, and one behind it. */
+  function shown(before: readonly Cell[], behind: Cell): unknown {
+    const replica = todoAt(() => 50);
+    for (const cell of before) replica.confirm(partitionOf('a'), 'a', cell);
+    replica.prune(partitionOf('a'), 3);
+    replica.confirm(partitionOf('a'), 'a', behind);
+    return replica.get('a');
+  }
+  const leftSince = [set(1, MILK), update(4, { list: 'done' })];
+
+  it('is forgotten once the frontier has passed it', () => {
+    // Of a kind that would win over what is there later.
+    expect(shown([valueCell(stampAt(2), DONE, FOREVER)], set(4, MILK))).toEqual(MILK);
+  });
+
+  it('comes back without a field whose removal is forgotten', () => {
+    const bare = { list: 'todo' };
+    expect(shown(leftSince, join(set(1, bare), update(5, bare)))).toEqual(bare);
+  });
+
+  it('stays away, however old it is, when a chunk comes that was read before', () => {
+    expect(shown(leftSince, set(1, MILK))).toBeUndefined();
+  });
 });
 
 it('a selection is saved with its position again once the server has had the time to tell', () => {
   let nowMs = 0;
-  const replica = new Replica(
-    'cards?{"list":"todo"}',
-    'map',
-    () => nowMs,
-    () => {},
-  );
+  const replica = todoAt(() => nowMs);
   const [own, other] = [partitionOf('own'), partitionOf('other')];
   const position = { storeId: '00000000000000a1', incarnation: 1, seq: 1 };
   for (const slice of replica.slices) slice.position = position;

@@ -1,5 +1,6 @@
 import type { Cell } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
+import { pruneFields } from './fields-cell.ts';
 import { join, overlay } from './join.ts';
 import { partitionOf } from './partition.ts';
 import { mayBeForgotten } from './receding.ts';
@@ -12,9 +13,10 @@ import { compareStamps } from './stamp.ts';
 const DEPARTED_MAX = 10_000;
 
 interface Departed {
-  readonly cell: Cell;
+  readonly partition: number;
+  cell: Cell;
   /** All that the entry was is here, so it may be shown if a write brings it back. */
-  readonly isWhole: boolean;
+  isWhole: boolean;
 }
 
 /**
@@ -77,18 +79,26 @@ export class Part {
       return cell;
     }
     cells.delete(key);
-    this.#departed.set(key, { cell, isWhole: isStillWhole(before, cell) });
+    this.#departed.set(key, {
+      partition: partitionOf(key),
+      cell,
+      isWhole: isStillWhole(before, cell),
+    });
     const [oldest = ''] = this.#departed.keys();
     if (this.#departed.size > DEPARTED_MAX) this.#departed.delete(oldest);
     return undefined;
   }
 
-  /** Forgets what the frontier of a partition has passed, as nobody tells what becomes of it. */
+  /** Forgets all that the frontier of a partition has passed: nobody tells of its removal, of which the server may keep no trace. */
   prune(partition: number, frontierMs: number): void {
-    for (const [key, { cell }] of this.#departed) {
-      // The hash last, as it takes longer.
-      if (mayBeForgotten(cell, frontierMs) && partitionOf(key) === partition) {
-        this.#departed.delete(key);
+    for (const [key, departed] of this.#departed) {
+      if (departed.partition !== partition) continue;
+      const { cell } = departed;
+      if (mayBeForgotten(cell, frontierMs)) this.#departed.delete(key);
+      else if (cell.kind === 'fields' && (cell.base?.stamp.ms ?? 0) <= frontierMs) {
+        // Without a base no old field stays.
+        departed.cell = pruneFields({ ...cell, base: null }, frontierMs) as Cell;
+        departed.isWhole = false;
       }
     }
   }
