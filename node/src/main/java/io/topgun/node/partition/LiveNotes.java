@@ -9,12 +9,16 @@ import java.util.Optional;
  * knows for how long it was away, and that no earlier note holds.
  */
 final class LiveNotes {
+    /** Later than any, so that no sibling takes it, or takes it for its own. */
+    private static final long NO_ORIGIN = Long.MAX_VALUE;
+
     private final long retentionMs;
     private final long everyMs;
     private boolean isLive;
-    /** Whether it has looked since it is live. */
+    /** Whether it has looked since it is live and has something. */
     private boolean hasLooked;
 
+    /** When it looked last, or became live. */
     private long lookedMs;
     /** Since when it has looked without a long pause. */
     private long awakeSinceMs;
@@ -46,6 +50,7 @@ final class LiveNotes {
         if (now && !isLive && !state.isCopying() && isOverdue(state, nowMs)) {
             state.originIs(nowMs); // it may be live alone, and lack what has grown old since
         }
+        lookedMs = isLive ? lookedMs : nowMs;
         isLive = now;
         hasLooked &= now;
     }
@@ -55,11 +60,15 @@ final class LiveNotes {
      * grown old since. It keeps its own meanwhile, by which it gives up what was removed if it hears that the others went on.
      */
     long originToTell(PartitionState state, long nowMs) {
-        return isOverdue(state, nowMs) ? Long.MAX_VALUE : state.originMs();
+        return isOverdue(state, nowMs) ? NO_ORIGIN : state.originMs();
     }
 
     private boolean isOverdue(PartitionState state, long nowMs) {
-        return state.liveMs() > 0 && nowMs - state.liveMs() > 2 * everyMs;
+        return state.liveMs() > 0 && isLong(nowMs - state.liveMs());
+    }
+
+    private boolean isLong(long absenceMs) {
+        return absenceMs > 2 * everyMs;
     }
 
     /**
@@ -73,12 +82,16 @@ final class LiveNotes {
 
     /** What it notes at this time, by a clock that is trusted or not. */
     List<Event> at(long nowMs, boolean isClockTrusted, List<Sibling> siblings, PartitionState state) {
+        if (isLive && !hasLooked && isLong(nowMs - lookedMs)) {
+            state.originIs(nowMs); // it was halted before its first note, which would vouch for all that time
+        }
         if (!isLive || state.isBlank()) {
+            lookedMs = nowMs;
             return List.of();
         }
         long sinceMs = nowMs - state.liveMs();
         // Where more time has passed it was halted, and the others may have gone on without it, as it will hear.
-        boolean isLate = hasLooked && sinceMs > 2 * everyMs;
+        boolean isLate = hasLooked && isLong(sinceMs);
         awakeSinceMs = nowMs - lookedMs > everyMs || !isClockTrusted ? nowMs : awakeSinceMs;
         lookedMs = nowMs;
         if (isLate && nowMs - awakeSinceMs >= everyMs) {

@@ -38,7 +38,7 @@ class NarrowLinkTest {
         List<SimulatedNetwork.Message> messages = replicas.network.messages;
         for (long ms = 0; ms < minutes * 60_000L; ms += 2_000) {
             long delayMs = ms + 2_000;
-            replicas.delayMs =
+            replicas.network.delayMs =
                     (from, to) -> List.of(from, to).containsAll(List.of(writer.id(), far.id())) ? delayMs : 0;
             replicas.pass(2_000);
             while (!messages.stream().allMatch(this::waits)) {
@@ -79,7 +79,7 @@ class NarrowLinkTest {
         passMinutes(9);
         writer.write("k", value(5, 1));
         replicas.network.messages.clear();
-        replicas.delayMs = (from, to) -> 0;
+        replicas.network.delayMs = (from, to) -> 0;
         replicas.pass(2_000);
         replicas.deliverAll();
         assertEquals(Histories.content(writer.state), Histories.content(far.state));

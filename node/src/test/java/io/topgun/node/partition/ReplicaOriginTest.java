@@ -111,21 +111,54 @@ class ReplicaOriginTest {
         replicas.machines.forEach(SimulatedReplicas.Machine::start);
         halted.write("before", removed(10));
         replicas.settle();
-        replicas.cut(away.index, halted.index);
+        replicas.halt(halted);
         replicas.deliverAll();
         away.write("meanwhile", value(20, 1));
         for (int ms = 20; ms <= 200; ms += 20) {
             away.write("k", value(ms, 1));
-            away.take(new Replication.FollowTick());
+            replicas.pass(1_000);
         }
         away.stop();
-        replicas.heal();
+        replicas.wake(halted);
         halted.write("woken", value(900, 1));
         halted.advanceFrontier(650);
         away.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {
             assertTrue(Histories.content(machine.state).keySet().containsAll(Set.of("m/meanwhile", "m/k")));
+        }
+    }
+
+    /** No note of that one tells for how long it was halted: it had nothing yet, or had only just been started. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepWhatOneLacksThatWasHaltedBeforeItsFirstNote(boolean wasBlank) {
+        SimulatedReplicas replicas = new SimulatedReplicas(2);
+        SimulatedReplicas.Machine away = replicas.machines.getFirst();
+        SimulatedReplicas.Machine halted = replicas.machines.getLast();
+        replicas.wallMs = 10;
+        replicas.machines.forEach(SimulatedReplicas.Machine::start);
+        replicas.settle();
+        if (!wasBlank) {
+            away.write("before", value(10, 1));
+            replicas.settle();
+            halted.stop();
+            halted.start();
+            replicas.deliverAll();
+        }
+        replicas.halt(halted);
+        away.write("meanwhile", value(20, 1));
+        Histories.liveUntil(200, replicas);
+        away.stop();
+        replicas.wake(halted);
+        replicas.deliverAll();
+        halted.write("woken", removed(200));
+        Histories.liveUntil(900, replicas);
+        halted.advanceFrontier(650);
+        away.start();
+        replicas.settle();
+        for (SimulatedReplicas.Machine machine : replicas.machines) {
+            assertTrue(Histories.content(machine.state).containsKey("m/meanwhile"));
         }
     }
 
@@ -143,6 +176,7 @@ class ReplicaOriginTest {
         whole.write("last", value(900, 1));
         whole.advanceFrontier(400);
         replicas.settle();
+        replicas.wallMs++; // origins are times
         part.start();
         part.write("own", value(420, 1));
         while (!Histories.content(whole.state).containsKey("m/own") || Histories.size(part.state) < 5) {
@@ -226,6 +260,7 @@ class ReplicaOriginTest {
         whole.write("new", value(950, 1));
         whole.advanceFrontier(700);
         replicas.settle();
+        replicas.wallMs++; // origins are times
         part.start();
         replicas.settle();
         for (SimulatedReplicas.Machine machine : replicas.machines) {

@@ -1,5 +1,6 @@
 package io.topgun.node.partition;
 
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.partition.SimulatedReplicas.Machine;
 import java.util.ArrayList;
@@ -7,11 +8,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongBiFunction;
 
 /** What is on its way between {@link SimulatedReplicas}, and which of them are cut off from each other. */
 final class SimulatedNetwork {
     /** The oldest first. */
     final List<Message> messages = new ArrayList<>();
+
+    final Set<Machine> halted = new HashSet<>();
+    /** How far behind the link between two nodes is said to be. */
+    ToLongBiFunction<NodeId, NodeId> delayMs = (from, to) -> 0;
 
     private final Set<Set<Integer>> cuts = new HashSet<>();
 
@@ -32,6 +38,24 @@ final class SimulatedNetwork {
 
     void send(Machine from, NodeId to, PartitionReplica.Command command) {
         messages.add(new Message(from, to, command));
+    }
+
+    Peers peersOf(Machine from) {
+        return new Peers() {
+            @Override
+            public void tell(NodeId to, int partition, PartitionReplica.Command command) {
+                send(from, to, command);
+            }
+
+            @Override
+            public Delay delay(NodeId to) {
+                return new Delay(0, delayMs.applyAsLong(from.id(), to));
+            }
+        };
+    }
+
+    boolean hasDrainOf(Machine machine) {
+        return messages.stream().anyMatch(message -> message.from() == machine && message.isDrain());
     }
 
     boolean isQuiet() {
@@ -64,11 +88,11 @@ final class SimulatedNetwork {
     }
 
     boolean connects(Machine a, Machine b) {
-        return !cuts.contains(Set.of(a.index, b.index));
+        return !cuts.contains(Set.of(a.index, b.index)) && !halted.contains(a) && !halted.contains(b);
     }
 
     boolean carries(Message message, Machine to) {
-        return message.isLocal() || (message.from().isUp() && connects(message.from(), to));
+        return message.isLocal() ? !halted.contains(to) : (message.from().isUp() && connects(message.from(), to));
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.topgun.crdt.Cell;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterView;
-import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.GivenDirectory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
@@ -37,8 +35,6 @@ final class SimulatedReplicas {
 
     private long uids;
     private long stores;
-    /** How far behind the link between two nodes is said to be. */
-    ToLongBiFunction<NodeId, NodeId> delayMs = (from, to) -> 0;
 
     long shippedBytes;
     long comparedMessages;
@@ -217,17 +213,7 @@ final class SimulatedReplicas {
                     () -> fullMs.map(ms -> "the disk is full"),
                     incarnations,
                     new GivenDirectory(() -> SimulatedReplicas.this.view(this)),
-                    new Peers() {
-                        @Override
-                        public void tell(NodeId to, int partition, PartitionReplica.Command command) {
-                            network.send(Machine.this, to, command);
-                        }
-
-                        @Override
-                        public Delay delay(NodeId to) {
-                            return new Delay(0, delayMs.applyAsLong(id(), to));
-                        }
-                    },
+                    network.peersOf(this),
                     Level.PERSISTED,
                     new InHand(),
                     new Selections(),
@@ -269,14 +255,10 @@ final class SimulatedReplicas {
                 Replicator.Outcome outcome = one.on(command, state);
                 persist(outcome.events());
                 outcome.then().accept(state);
-                if (one.hasArrived() && network.messages.stream().noneMatch(this::isOwnDrain)) {
+                if (one.hasArrived() && !network.hasDrainOf(this)) {
                     network.send(this, info.id(), new PartitionReplica.Drain());
                 }
             });
-        }
-
-        private boolean isOwnDrain(Message message) {
-            return message.from() == this && message.isDrain();
         }
 
         /** What a replica makes of what was shipped and these operations, before any of it is in the journal. */
@@ -328,14 +310,31 @@ final class SimulatedReplicas {
         viewChanged();
     }
 
+    /** It hears nothing, and sees no time pass, until it is {@linkplain #wake woken}. */
+    void halt(Machine machine) {
+        network.halted.add(machine);
+        viewChanged();
+    }
+
+    void wake(Machine machine) {
+        network.halted.remove(machine);
+        viewChanged();
+    }
+
     void heal() {
         network.heal();
         viewChanged();
     }
 
+    List<Machine> awake() {
+        return machines.stream()
+                .filter(it -> it.isUp() && !network.halted.contains(it))
+                .toList();
+    }
+
     void pass(long ms) {
         nowMs += ms;
-        for (Machine machine : machines) {
+        for (Machine machine : awake()) {
             machine.take(new Replication.FollowTick());
             machine.take(new Replication.WaitTick());
         }
