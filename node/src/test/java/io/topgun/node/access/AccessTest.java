@@ -20,6 +20,8 @@ class AccessTest {
             rules = [{ maps = news, may = read }] | rules without topgun.auth.jwt.keys
             keys = keys.json | keys without topgun.auth.jwt.rules
             keys = "https://id.example.org/keys", rules = [{ maps = news, may = read }] | neither issuer nor audience
+            keys = "http://id.example.org/keys", issuer = id, rules = [{ maps = news, may = read }] | not https
+            keys = "http://localhost.example.org/keys", issuer = id, rules = [{ maps = news, may = read }] | not https
             """)
     void shouldRefuseAPartOfTheSettingsForSignedTokens(String given, String why) {
         Config jwt = ConfigFactory.parseString(given)

@@ -34,9 +34,11 @@ public final class Issuer {
     }
 
     String sign(JWTClaimsSet.Builder claims) throws JOSEException {
-        JWSHeader header =
-                new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build();
-        SignedJWT jwt = new SignedJWT(header, claims.build());
+        return sign(new JWSHeader.Builder(JWSAlgorithm.ES256), claims);
+    }
+
+    String sign(JWSHeader.Builder header, JWTClaimsSet.Builder claims) throws JOSEException {
+        SignedJWT jwt = new SignedJWT(header.keyID(key.getKeyID()).build(), claims.build());
         jwt.sign(new ECDSASigner(key));
         return jwt.serialize();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
@@ -31,6 +32,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SignedTokensTest {
     private final Instant soon = Instant.now().plus(Duration.ofMinutes(5));
@@ -102,6 +105,32 @@ class SignedTokensTest {
                 issuer.sign(claims().expirationTime(Date.from(Instant.now().minus(Duration.ofMinutes(5))))));
         assertRefused(issuer.sign(claims().expirationTime(null)));
         assertRefused(issuer.sign(claims().notBeforeTime(Date.from(soon))));
+    }
+
+    /** RFC 9068, and RFC 8725, 3.11: the same keys sign what is no permission to come in. */
+    @ParameterizedTest
+    @CsvSource({"JWT, true", "at+jwt, true", "application/at+jwt, true", "logout+jwt, false"})
+    void shouldTakeOnlyTheTypesOfAnAccessToken(String type, boolean isTaken) throws Exception {
+        String token = issuer.sign(new JWSHeader.Builder(JWSAlgorithm.ES256).type(new JOSEObjectType(type)), claims());
+        assertEquals(isTaken, tokens.judge(token) instanceof Access.Entry.Granted);
+    }
+
+    /** Anybody can present one, and must not have the node flood the issuer. */
+    @Test
+    void shouldLookOnceInAWhileHoweverManyTokensNameUnknownKeys() throws Exception {
+        AtomicLong looks = new AtomicLong();
+        SigningKeys counted = new SigningKeys(
+                () -> {
+                    looks.incrementAndGet();
+                    return published.get();
+                },
+                nowMs::get);
+        await().until(() -> looks.get() == 1);
+        nowMs.set(10_000);
+        for (int i = 0; i < 100; i++) {
+            assertTrue(counted.mayHaveMore("unknown" + i));
+        }
+        await().during(Duration.ofMillis(200)).until(() -> looks.get() == 2);
     }
 
     /** The library makes a text of it once it is rounded, which is that of others, too. */
