@@ -352,28 +352,32 @@ describe('what is written through a selection', () => {
 });
 
 describe('what has left a selection', () => {
-  /** The entry, of which some cells came before the frontier at 3, and one behind it. */
-  function shown(before: readonly Cell[], behind: Cell): unknown {
+  /** Some cells of the entry came before the frontier at 3, and some behind it. */
+  function told(before: readonly Cell[], ...behind: Cell[]): Replica {
     const replica = todoAt(() => 50);
     for (const cell of before) replica.confirm(partitionOf('a'), 'a', cell);
     replica.prune(partitionOf('a'), 3);
-    replica.confirm(partitionOf('a'), 'a', behind);
-    return replica.get('a');
+    for (const cell of behind) replica.confirm(partitionOf('a'), 'a', cell);
+    return replica;
   }
-  const leftSince = [set(1, MILK), update(4, { list: 'done' })];
+  const [old, leaves, bare] = [set(1, MILK), update(4, { list: 'done' }), { list: 'todo' }];
 
   it('is forgotten once the frontier has passed it', () => {
     // Of a kind that would win over what is there later.
-    expect(shown([valueCell(stampAt(2), DONE, FOREVER)], set(4, MILK))).toEqual(MILK);
+    expect(told([valueCell(stampAt(2), DONE, FOREVER)], set(4, MILK)).get('a')).toEqual(MILK);
   });
 
   it('comes back without a field whose removal is forgotten', () => {
-    const bare = { list: 'todo' };
-    expect(shown(leftSince, join(set(1, bare), update(5, bare)))).toEqual(bare);
+    const back = join(set(1, bare), update(5, bare));
+    expect(told([old, leaves], back).get('a')).toEqual(bare);
+    expect(told([old], leaves, back).get('a')).toEqual(bare);
   });
 
-  it('stays away, however old it is, when a chunk comes that was read before', () => {
-    expect(shown(leftSince, set(1, MILK))).toBeUndefined();
+  it('is brought back by an own write, however old it is, and by no earlier chunk', () => {
+    const replica = told([old, leaves], old);
+    expect(replica.get('a')).toBeUndefined();
+    replica.addPending('a', { cell: update(5, bare) });
+    expect(replica.get('a')).toEqual(MILK);
   });
 });
 

@@ -13,10 +13,9 @@ import { compareStamps } from './stamp.ts';
 const DEPARTED_MAX = 10_000;
 
 interface Departed {
-  readonly partition: number;
-  cell: Cell;
+  readonly cell: Cell;
   /** All that the entry was is here, so it may be shown if a write brings it back. */
-  isWhole: boolean;
+  readonly isWhole: boolean;
 }
 
 /**
@@ -41,6 +40,18 @@ export class Part {
 
   departed(key: string): Cell | undefined {
     return this.#departed.get(key)?.cell;
+  }
+
+  /**
+   * What is known of an entry that is not selected, to be merged with a cell of it. To one that comes whole nothing is added that the
+   * frontier has passed: nobody has told of its removal, of which the server may keep no trace by now.
+   */
+  before(key: string, cell: Cell, frontierMs: number): Cell | undefined {
+    const departed = this.departed(key);
+    if (departed?.kind !== 'fields' || !departed.stamps || !this.has(cell)) return departed;
+    if ((departed.base?.stamp.ms ?? 0) > frontierMs) return departed;
+    // Without a base no old field stays.
+    return pruneFields({ ...departed, base: null }, frontierMs) ?? undefined;
   }
 
   /** What is known of an entry, if nothing of it is missing. */
@@ -79,26 +90,18 @@ export class Part {
       return cell;
     }
     cells.delete(key);
-    this.#departed.set(key, {
-      partition: partitionOf(key),
-      cell,
-      isWhole: isStillWhole(before, cell),
-    });
+    this.#departed.set(key, { cell, isWhole: isStillWhole(before, cell) });
     const [oldest = ''] = this.#departed.keys();
     if (this.#departed.size > DEPARTED_MAX) this.#departed.delete(oldest);
     return undefined;
   }
 
-  /** Forgets all that the frontier of a partition has passed: nobody tells of its removal, of which the server may keep no trace. */
+  /** Forgets what the frontier of a partition has passed, as nobody tells what becomes of it. */
   prune(partition: number, frontierMs: number): void {
-    for (const [key, departed] of this.#departed) {
-      if (departed.partition !== partition) continue;
-      const { cell } = departed;
-      if (mayBeForgotten(cell, frontierMs)) this.#departed.delete(key);
-      else if (cell.kind === 'fields' && (cell.base?.stamp.ms ?? 0) <= frontierMs) {
-        // Without a base no old field stays.
-        departed.cell = pruneFields({ ...cell, base: null }, frontierMs) as Cell;
-        departed.isWhole = false;
+    for (const [key, { cell }] of this.#departed) {
+      // The hash last, as it takes longer.
+      if (mayBeForgotten(cell, frontierMs) && partitionOf(key) === partition) {
+        this.#departed.delete(key);
       }
     }
   }

@@ -235,8 +235,11 @@ export class Replica {
 
   /** Takes from the confirmed cells of a partition what the frontier has passed. */
   prune(partition: number, frontierMs: number): void {
+    const slice = this.slices[partition] as Slice;
+    slice.prunedMs = frontierMs;
+    if (frontierMs === 0) return;
     this.part?.prune(partition, frontierMs);
-    for (const [key, cell] of (this.slices[partition] as Slice).cells) {
+    for (const [key, cell] of slice.cells) {
       if (cell instanceof UnreadFields) continue; // it is there for good
       const pruned = prune(cell, frontierMs);
       if (pruned !== cell) this.put(partition, key, pruned ?? undefined);
@@ -299,7 +302,7 @@ export class Replica {
 
   /** What nothing lies over is on top: then it is counted, too. */
   #mergeConfirmed(partition: number, key: string, cell: Cell, isOnTop: boolean): boolean {
-    const { cells, observer } = this.slices[partition] as Slice;
+    const { cells, observer, prunedMs } = this.slices[partition] as Slice;
     observer?.(key, cell);
     const sizeBefore = cells.size;
     if (isOnTop && this.kind === 'map' && !this.part && cells.supersede(key, cell)) {
@@ -307,7 +310,7 @@ export class Replica {
       this.#touch(key);
     } else {
       const before = cells.get(key);
-      const known = before ?? this.part?.departed(key);
+      const known = before ?? this.part?.before(key, cell, prunedMs);
       const after = join(known, cell);
       if (after === known) return false;
       const kept = this.#keep(cells, key, after);

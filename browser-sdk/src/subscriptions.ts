@@ -222,8 +222,7 @@ export class Subscriptions {
   /** Prunes at the frontier that came with what was read, or at a later one of its store that overtook it. */
   #prune(replica: Replica, partition: number, store: Position | null, frontierMs = 0): void {
     const ms = Math.max(frontierMs, this.#frontiers.get(`${store?.storeId} ${partition}`) ?? 0);
-    (replica.slices[partition] as Slice).prunedMs = ms;
-    if (ms > 0) replica.prune(partition, ms);
+    replica.prune(partition, ms);
   }
 
   #moveTo(partition: number, position: Position): void {

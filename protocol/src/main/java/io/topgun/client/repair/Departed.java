@@ -35,10 +35,24 @@ final class Departed {
         return selection.has(cell);
     }
 
-    /** What has come of an entry that is not selected here, with what is known of it. */
-    Cell join(String key, Cell cell) {
-        Left left = entries.get(key);
-        return left == null ? cell : Kinds.merge(left.cell, cell);
+    /**
+     * What has come of an entry that is not selected here, with what is known of it. To one that comes whole nothing is added that the
+     * frontier has passed: nobody has told of its removal, of which the server may keep no trace by now.
+     */
+    Cell join(String key, Cell cell, long frontierMs) {
+        return Optional.ofNullable(entries.get(key))
+                .flatMap(left -> isSelected(cell) ? after(frontierMs, left.cell) : Optional.of(left.cell))
+                .map(known -> Kinds.merge(known, cell))
+                .orElse(cell);
+    }
+
+    /** What would be left of an object that was deleted at the frontier. */
+    private static Optional<Cell> after(long frontierMs, Cell cell) {
+        if (cell instanceof FieldsCell object) {
+            Stamp last = Stamp.of(frontierMs, Stamp.COUNTER_MAX, "z");
+            return object.merge(FieldsCell.delete(last)).pruned(frontierMs);
+        }
+        return Optional.of(cell);
     }
 
     /** Keeps in mind what an entry is now that was another one, if any, while it was selected. */
@@ -99,21 +113,8 @@ final class Departed {
         return Optional.ofNullable(entries.get(key)).filter(Left::isWhole).map(Left::cell);
     }
 
-    /** Forgets all that the frontier has passed: nobody tells of its removal, of which the server may keep no trace by now. */
     void prune(long frontierMs) {
-        entries.values().removeIf(left -> after(frontierMs, left.cell).isEmpty());
-        entries.replaceAll((key, left) -> {
-            Cell rest = after(frontierMs, left.cell).orElseThrow();
-            return new Left(rest, left.isWhole && rest.equals(left.cell));
-        });
-    }
-
-    /** What would be left of an entry that was deleted at the frontier. */
-    private static Optional<Cell> after(long frontierMs, Cell cell) {
-        if (cell instanceof FieldsCell object) {
-            Stamp last = Stamp.of(frontierMs, Stamp.COUNTER_MAX, "z");
-            return object.merge(FieldsCell.delete(last)).pruned(frontierMs);
-        }
-        return Optional.of(cell).filter(it -> it.newestMs() > frontierMs);
+        entries.replaceAll((key, left) -> new Left(left.cell.pruned(frontierMs).orElse(left.cell), left.isWhole));
+        entries.values().removeIf(left -> left.cell.pruned(frontierMs).isEmpty());
     }
 }

@@ -126,7 +126,7 @@ public final class Slice {
         }
         Held held = cells.get(key);
         if (held == null) {
-            put(key, departed.map(left -> left.join(key, cell)).orElse(cell));
+            put(key, departed.map(left -> left.join(key, cell, prunedMs)).orElse(cell));
             return;
         }
         Cell merged = Kinds.merge(held.cell, cell);

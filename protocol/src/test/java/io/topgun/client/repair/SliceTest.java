@@ -1,7 +1,6 @@
 package io.topgun.client.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
@@ -15,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SliceTest {
     /** As where many are changed at once while a large chunk is on its way from another node. */
@@ -30,27 +29,31 @@ class SliceTest {
     }
 
     /** Nobody is told of a field that is removed while its entry is not selected, and what shows that is forgotten one day. */
-    @ParameterizedTest(name = "it left at {0}")
-    @ValueSource(longs = {2, 4})
-    void shouldBringBackNoFieldThatWasRemovedAndForgottenWhileItsEntryWasAway(long leftMs) {
+    @ParameterizedTest(name = "it left at {0}, behind the frontier's last step: {1}")
+    @CsvSource({"2, false", "4, false", "4, true"})
+    void shouldBringBackNoFieldThatWasRemovedAndForgottenWhileItsEntryWasAway(long leftMs, boolean isBehind) {
         Slice slice = ofFirstList();
         slice.merge("k", card("list", "owner"));
+        if (isBehind) {
+            slice.prune(3);
+        }
         slice.merge("k", farewell(leftMs));
-        slice.prune(3);
+        if (!isBehind) {
+            slice.prune(3);
+        }
         FieldsCell back = card("list").merge(toList(5, 1));
         slice.merge("k", back);
         assertEquals(Optional.of(back), slice.get("k"));
     }
 
+    /** An own write may bring it back, and a chunk that was read before must not. */
     @Test
-    void shouldRememberThatAnOldEntryHasLeftButNotAsAllThatItIs() {
+    void shouldRememberAllOfAnOldEntryThatHasJustLeft() {
         Slice slice = ofFirstList();
         slice.merge("k", card("list"));
         slice.merge("k", farewell(4));
-        slice.prune(0);
-        assertTrue(slice.unselected("k").isPresent());
         slice.prune(3);
-        assertEquals(Optional.empty(), slice.unselected("k"));
+        assertEquals(Optional.of(card("list").merge(farewell(4))), slice.unselected("k"));
         slice.merge("k", card("list"));
         assertEquals(Optional.empty(), slice.get("k"));
     }
