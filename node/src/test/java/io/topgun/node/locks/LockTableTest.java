@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.topgun.protocol.CborReader;
 import io.topgun.protocol.CborWriter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -137,6 +138,28 @@ class LockTableTest {
         }
 
         assertTrue(table.size() < 2_000, () -> table.size() + " locks");
+    }
+
+    @Test
+    void shouldForgetNoLockThatIsHeldHoweverManyThereAre() {
+        fence(acquire("ada", START_MS));
+        for (int i = 0; i < 10_000; i++) {
+            apply(new LockRequest.Acquire("lock " + i, "eve", LEASE_MS, false), START_MS);
+        }
+
+        assertEquals(new LockAnswer.Taken(LEASE_MS), acquire("bob", START_MS));
+    }
+
+    @Test
+    void shouldLetNobodyWaitForWhoHasGivenUpAndNobodyPassWhoStillWaits() {
+        acquire("ada", START_MS);
+        List.of("bob", "eve", "ida", "joe").forEach(owner -> waitFor(owner, START_MS));
+        release("bob", START_MS);
+        release("ada", START_MS);
+        fence(waitFor("eve", START_MS));
+        release("eve", START_MS);
+
+        assertEquals(Optional.of("ida"), table.next("a"));
     }
 
     /** Against the plainest thing that could be right: one holder with an end for each lock. Copies must go on as the original. */

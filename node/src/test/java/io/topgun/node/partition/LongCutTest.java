@@ -3,6 +3,7 @@ package io.topgun.node.partition;
 import static io.topgun.node.partition.Histories.removed;
 import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.ReplicaState;
@@ -101,6 +102,23 @@ class LongCutTest {
         assertIsKept();
     }
 
+    /** It is to stop before it is live, and of such a one its heir takes nothing old. */
+    @Test
+    void shouldNotHaveHandedOverWhatItsHeirRefusesWhileItCatchesUp() {
+        cutAndHeal(false);
+        yielding.handOver();
+        for (int i = 0; i < 200; i++) {
+            if (replicas.network.isQuiet()) {
+                replicas.pass(100);
+            }
+            replicas.network.messages.removeIf(this::isQuestionOfYielding);
+            replicas.deliver(0);
+        }
+        assertEquals(ReplicaState.RETURNING, yielding.own());
+        assertFalse(Histories.content(there.state).containsKey("m/beyond"));
+        assertFalse(yielding.isHandedOver());
+    }
+
     /** Its slot may be taken from it before a long comparison ends, and each would begin as that one did. */
     @Test
     void shouldBeBelievedAsSoonAsItIsLive() {
@@ -117,6 +135,12 @@ class LongCutTest {
             replicas.deliver(0);
         }
         assertTrue(Histories.content(there.state).keySet().stream().anyMatch(key -> key.startsWith("m/many")));
+    }
+
+    private boolean isQuestionOfYielding(Message message) {
+        return message.from() == yielding
+                && (message.command() instanceof Replication.Follow
+                        || message.command() instanceof PartitionReplica.ReadRoots);
     }
 
     private boolean isFirstQuestionOfHeir(Message message) {

@@ -15,6 +15,7 @@ import io.topgun.protocol.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -186,6 +187,18 @@ class RepairLawsTest {
         sides.repair(Repair.Keep.FRESH, way.bytesMax(), way.lossEvery(), new Random(way.seed()));
         assertEquals(sides.sourceAt.getLast().content(), sides.ownCopy.content());
         assertArrayEquals(sides.source.bucketDigests(), sides.own.bucketDigests());
+    }
+
+    /** The source has forgotten the removal of the one, and has not been shipped the other. */
+    @Test
+    void shouldKeepWhatIsNewInACellOfWhichTheSourceHasNothing() {
+        Sides sides = new Sides();
+        OrCell fresh = OrCell.add(Stamp.of(400, 0, "w"), new byte[] {2});
+        sides.apply(sides.own, Histories.merged("m", "set", OrCell.add(Stamp.of(100, 0, "w"), new byte[] {1})));
+        sides.apply(sides.own, Histories.merged("m", "set", fresh));
+        sides.apply(sides.source, new Event.FrontierAdvanced(250));
+        sides.repair(Repair.Keep.FRESH, ENOUGH, NEVER, new Random(1));
+        assertEquals(Optional.of(fresh), sides.own.cell("m", "set"));
     }
 
     @Property(tries = 400)

@@ -232,5 +232,58 @@ class ShippingTest {
             write("more" + i);
         }
         assertTrue(isRefused(at(1), false), "too far back");
+        assertFalse(isRefused(at(state.seq() - 10), false), "within the bound");
+    }
+
+    @Test
+    void shouldShipNoMoreAtATimeThanIsAskedFor() {
+        List.of("k1", "k2", "k3").forEach(this::write);
+        int twoBytes = 2 * Histories.merged("m", "k1", value(5, 1)).block().length;
+        Replication.Shipment first = shipping.follow(
+                        new Replication.Follow(A, at(0), false, twoBytes, false), state, ReplicaState.LIVE)
+                .orElseThrow();
+        assertEquals(List.of("k1", "k2"), keys(first));
+        assertTrue(first.more());
+        assertEquals(List.of("k3"), keys(follow(A, first.next(), false).orElseThrow()));
+    }
+
+    /** Whether a sibling has a change, once that is told; by 100 ms at the latest. */
+    private List<Boolean> awaited(long seq) {
+        List<Boolean> told = new ArrayList<>();
+        shipping.followers().await(seq, 100, told::add);
+        return told;
+    }
+
+    @Test
+    void shouldTellWhoWaitsWhenASiblingHasTheChangeOrTheTimeIsUpOrNoneIsLeft() {
+        List.of("k1", "k2").forEach(this::write);
+        List<Boolean> first = awaited(1);
+        List<Boolean> second = awaited(2);
+        follow(A, at(1), false);
+        shipping.followers().expire(99);
+        assertEquals(List.of(List.of(true), List.of(true), List.of()), List.of(first, awaited(1), second));
+        shipping.followers().expire(100);
+        assertEquals(List.of(false), second);
+        List<Boolean> alone = awaited(2);
+        siblings();
+        assertEquals(List.of(false), alone);
+    }
+
+    /** Its journal may have lost the end of the log, whose numbers then go to other changes. */
+    @Test
+    void shouldCountNothingThatWasAcknowledgedBeforeARestart() {
+        List.of("k1", "k2").forEach(this::write);
+        follow(A, at(1), false);
+        List<Boolean> before = awaited(2);
+        PartitionState shorter = Histories.state();
+        shipping.restart(shorter);
+        assertEquals(List.of(false), before);
+        Event other = Histories.merged("m", "other", value(5, 1));
+        shipping.changed(other, shorter.apply(other).seq());
+        assertEquals(List.of(), awaited(1));
+        var follow = new Replication.Follow(B, at(0), false, 1_000, false);
+        assertEquals(
+                List.of("other"),
+                keys(shipping.follow(follow, shorter, ReplicaState.LIVE).orElseThrow()));
     }
 }
