@@ -74,6 +74,13 @@ final class BareCluster implements AutoCloseable {
     /** Has a node take another for gone in order, as one that is ending does with all others after some seconds. */
     void forget(int by, int other) {
         UniqueAddress gone = Cluster.get(nodes.get(other)).selfMember().uniqueAddress();
+        // They may know each other by gossip only, and without a handshake a quarantine is ignored.
+        await().atMost(PATIENCE)
+                .until(() -> transport(by)
+                        .association(gone.address())
+                        .associationState()
+                        .uniqueRemoteAddress()
+                        .isDefined());
         transport(by).quarantine(gone.address(), Option.apply(gone.longUid()), "member removed", true);
     }
 
