@@ -81,6 +81,18 @@ class NewsTest {
     }
 
     @Test
+    void shouldHaveAPartitionReadAgainEachTimeItsChangesAreLetGo() {
+        News news = new News(1, 1 << 20, () -> {});
+        for (int seq : List.of(1, 3)) {
+            news.add(frame("m", 0, seq));
+            news.add(frame("m", 0, seq + 1));
+            assertEquals(List.of(Map.entry(0, Cursor.at(seq - 1))), askedBehind(news));
+            peer.session.onRead(SessionPeer.chunk(read(peer.asked.removeFirst()), 0, seq + 1, List.of()));
+            peer.pollAll();
+        }
+    }
+
+    @Test
     void shouldTellOfAPartitionAgainWhenItHasAnotherSource() {
         News news = new News(1, 1 << 20, () -> {});
         Source before = new Source(SessionPeer.OWN.node(), SessionPeer.STORE, SessionPeer.INCARNATION, 0, 9);

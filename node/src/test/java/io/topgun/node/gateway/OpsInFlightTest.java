@@ -154,6 +154,19 @@ class OpsInFlightTest {
     }
 
     @Test
+    void shouldBeFullOfFewLargeOperationsUntilTheyAreDone() {
+        ValueCell large = ValueCell.set(Stamp.of(1, 0, "w"), new byte[1 << 20], Life.FOREVER);
+        for (int id = 0; id < 16; id++) {
+            assertFalse(inFlight.isFull(1_000));
+            inFlight.submit(frame(List.of(new Op(id, "m", "k", large))), Allowed.ALL, 10);
+        }
+        assertTrue(inFlight.isFull(1_000));
+        submitted.get(Partitions.of("k")).submission().completed(List.of(), Level.PERSISTED);
+        ack();
+        assertFalse(inFlight.isFull(1_000));
+    }
+
+    @Test
     void shouldKeepNoCellOfAFrameThatWaitsToBeAcknowledged() {
         inFlight.submit(frame(5, 1), Allowed.ALL, 10);
         WeakReference<Op> op =

@@ -46,6 +46,9 @@ final class SessionPeer {
     final List<Asked> asked = new ArrayList<>();
     long delayMs;
     final List<Apply> submitted = new ArrayList<>();
+    /** The maps of which the hub was told that they are read no more. */
+    final List<String> unwanted = new ArrayList<>();
+
     final SessionSettings settings;
     final Session session;
     final ManualLoop loop = new ManualLoop(Integer.MAX_VALUE);
@@ -282,7 +285,9 @@ final class SessionPeer {
         }
 
         @Override
-        public void noInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps) {}
+        public void noInterest(Subscriber subscriber, OptionalLong tag, Set<String> maps) {
+            unwanted.addAll(maps);
+        }
     }
 
     private static final class Deaf implements Subscriber {

@@ -96,6 +96,37 @@ class SessionResumeTest {
                         .toList());
     }
 
+    /** By another subscription the client got changes of the source between, and may have given up what its position says. */
+    @Test
+    void shouldTakeNoPositionOfAPartitionThatHadAnotherSourceSinceItWasStated() {
+        peer.subscribed(2, "n");
+        List<Long> tags = new ArrayList<>();
+        peer.ends = (source, partition, seq) -> seq == 5;
+        peer.told = tags::add;
+        peer.subscribe(1, List.of("m"), everywhere(new Position(SessionPeer.STORE, SessionPeer.INCARNATION, 5)));
+        peer.switchTo(7, Optional.of(SessionPeer.other(1)));
+        peer.switchTo(7, Optional.of(SessionPeer.OWN));
+        peer.tellInterest(tags.getFirst());
+        assertEquals(
+                List.of(Map.entry(7, Cursor.NOWHERE)),
+                peer.asked.stream()
+                        .filter(asked -> asked.question() instanceof PartitionReplica.Read read
+                                && read.maps().contains("m"))
+                        .map(asked -> Map.entry(asked.partition(), ((PartitionReplica.Read) asked.question()).from()))
+                        .toList());
+    }
+
+    /** Else the hub would keep the session, and feed it, for as long as the node runs. */
+    @Test
+    void shouldTellTheHubWhatItReadsNoMore() {
+        peer.subscribed(1, "m");
+        peer.subscribed(2, "n");
+        peer.receive(new Message.Unsubscribe(1));
+        assertEquals(List.of("m"), peer.unwanted);
+        peer.session.onGone();
+        assertEquals(List.of("m", "n"), peer.unwanted);
+    }
+
     /** Before, a change may come behind the look at the log's end, and the hub not tell of it. */
     @Test
     void shouldLookWhereTheLogsEndOnlyOnceTheHubTellsOfChanges() {
