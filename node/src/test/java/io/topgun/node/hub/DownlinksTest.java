@@ -1,6 +1,8 @@
 package io.topgun.node.hub;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
@@ -14,10 +16,29 @@ import io.topgun.protocol.Entry;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DownlinksTest {
+    @Test
+    void shouldForgetWhatWasPromisedToANodeOnlyOnceThatIsSilent() {
+        Hubs.Host host = new Hubs("a").host("a");
+        Downlinks downlinks = new Downlinks(host.id, Peers.NONE, host.clock, host.board);
+        ActorRef<Hub.Command> others = TestInbox.<Hub.Command>create().getRef();
+        for (String name : List.of("silent", "heard")) {
+            NodeId who = new NodeId(name, 1);
+            downlinks.onWant(new Hub.Want(host.id, who, 1, List.of(3), List.of(name), others, true), 100_000);
+        }
+        downlinks.onStill(new Hub.Still(host.id, new NodeId("heard", 1), 1, others), 120_000);
+        downlinks.forgetTheSilent(130_000);
+        assertTrue(downlinks.haveOf("silent"));
+        downlinks.forgetTheSilent(130_001);
+        assertFalse(downlinks.haveOf("silent"));
+        assertTrue(downlinks.haveOf("heard"));
+    }
+
     /** As where the node's own network is too narrow, so that no other one tells of a receipt. */
     @ParameterizedTest
     @CsvSource({"4, 4", "1, 2"})
