@@ -8,6 +8,7 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Position;
 import io.topgun.protocol.Prefixes;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -83,30 +85,56 @@ class RepairTest {
                         .toList());
     }
 
-    /** A client that has nothing, and has asked a node for what that has. */
+    /** A client that has asked a node for what that has. */
     private static final class Repairing {
         final NodeSlice node = new NodeSlice(MAP, PARTITION);
-        final Replica replica = TestReplicas.create(
-                MAP, MapKind.VALUES, new ClientClock(() -> 1_000, () -> 0, "me"), TestTurns.create());
+        final ClientClock clock = new ClientClock(() -> 1_000, () -> 0, "me");
+        final Replica replica = TestReplicas.create(MAP, MapKind.VALUES, clock, TestTurns.create());
         final Subscriptions subscriptions = new Subscriptions(new Receding(() -> 0));
+        /** Of the cells that the answers have brought. */
+        final List<String> fetched = new ArrayList<>();
 
+        /** It has nothing. */
         Repairing(Cell cell) {
+            this(List.of(), node -> node.write("k0", cell));
+        }
+
+        /** Both had the same objects under some keys, before it missed something. */
+        Repairing(List<String> keys, Consumer<NodeSlice> missed) {
+            for (String key : keys) {
+                node.write(key, object(1));
+                replica.slice(PARTITION).merge(key, object(1));
+            }
             subscriptions.add(replica);
             subscriptions.goLive();
             subscriptions.on(new Message.Store(0, 100, 1));
             replica.slice(PARTITION).reach(new Position(100, 1, 0));
-            node.write("k0", cell);
+            missed.accept(node);
             subscriptions.on(node.digest(0, Prefixes.WIDTH_MAX));
         }
 
         void end() {
             Deque<Message> questions = new ArrayDeque<>(subscriptions.takeQuestions());
             while (!questions.isEmpty()) {
-                subscriptions.on(node.answer(questions.remove(), 1_000));
+                Message answer = node.answer(questions.remove(), 1_000);
+                entries(answer).forEach(entry -> fetched.add(entry.key()));
+                subscriptions.on(answer);
                 questions.addAll(subscriptions.takeQuestions());
             }
             assertTrue(replica.slice(PARTITION).isCaughtUp());
         }
+
+        private static List<Entry> entries(Message answer) {
+            return switch (answer) {
+                case Message.Buckets buckets -> buckets.entries();
+                case Message.Cells cells -> cells.entries();
+                default -> List.of();
+            };
+        }
+    }
+
+    private static Cell object(long ms) {
+        return FieldsCell.set(Stamp.of(ms, 0, "w"), Life.FOREVER, new String[] {"f"}, new byte[] {1});
     }
 
     /** The client never learns of the removal, as the node has forgotten it when it answers. */
@@ -120,6 +148,40 @@ class RepairTest {
         it.subscriptions.on(it.node.advanceFrontier(14));
         it.end();
         assertEquals(Optional.empty(), it.replica.cell("k0"));
+    }
+
+    @Test
+    void shouldNotKeepSuchAChangeWhenOnlyADigestTellsOfTheFrontier() {
+        Cell removal = FieldsCell.delete(Stamp.of(12, 0, "w"));
+        Repairing it = new Repairing(KEYS.subList(1, 100), node -> node.write("k0", removal));
+        Cell ofASibling = object(4).merge(FieldsCell.update(Stamp.of(13, 0, "w"), new String[] {"f"}, new byte[] {2}));
+        it.subscriptions.on(it.node.write("k0", ofASibling));
+        it.node.advanceFrontier(14);
+        it.end();
+        assertEquals(Optional.empty(), it.replica.cell("k0"));
+    }
+
+    /** The second round, by whole buckets, would put right whatever the first one gets wrong: only what is fetched shows it. */
+    @Test
+    void shouldFetchOnlyTheCellsThatDifferWhenBucketsAreLarge() {
+        String changed = KEYS.get(1);
+        String forgotten = KEYS.get(2);
+        Repairing it = new Repairing(KEYS.subList(0, 1_000), node -> {
+            node.write(changed, object(2));
+            node.cells.remove(forgotten);
+        });
+        it.end();
+        assertEquals(List.of(changed), it.fetched);
+        assertEquals(Optional.of(object(2)), it.replica.cell(changed));
+        assertEquals(Optional.empty(), it.replica.cell(forgotten));
+    }
+
+    /** Else a write would lose against what the application has read before it. */
+    @Test
+    void shouldStampLaterThanWhatARepairHasBroughtFromAClockThatIsAhead() {
+        Repairing it = new Repairing(object(30_000));
+        it.end();
+        assertTrue(it.clock.next().compareTo(Stamp.of(30_000, 0, "w")) > 0);
     }
 
     @Test

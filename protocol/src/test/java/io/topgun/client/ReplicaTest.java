@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -190,5 +191,40 @@ class ReplicaTest {
     @SuppressWarnings("unchecked")
     private static <T extends Throwable> void throwUndeclared(Throwable checked) throws T {
         throw (T) checked;
+    }
+
+    private static Cell valueAt(long ms) {
+        return ValueCell.set(Stamp.of(ms, 0, "w"), new byte[] {(byte) ms}, Life.FOREVER);
+    }
+
+    @Test
+    void shouldWalkEachEntryOnceAndAsOwnWritesLeaveIt() {
+        for (String key : List.of("kept", "changed", "removed")) {
+            replica.slice(Partitions.of(key)).merge(key, valueAt(1));
+        }
+        replica.lay("changed", new Pending(valueAt(2)));
+        replica.lay("removed", new Pending(ValueCell.remove(Stamp.of(2, 0, "w"))));
+        List<Map.Entry<String, Cell>> walked = new ArrayList<>();
+        replica.forEachVisible((key, cell) -> walked.add(Map.entry(key, cell)));
+        walked.sort(Map.Entry.comparingByKey());
+        assertEquals(List.of(Map.entry("changed", valueAt(2)), Map.entry("kept", valueAt(1))), walked);
+    }
+
+    @Test
+    void shouldTellOfAWriteThatIsTakenBack() {
+        Pending write = new Pending(valueAt(1));
+        replica.lay(KEY, write);
+        replica.takeChanged();
+        replica.lift(KEY, write);
+        replica.refresh(KEY);
+        assertEquals(Set.of(KEY), replica.takeChanged());
+    }
+
+    @Test
+    void shouldTellOfAChangeThatOutranksAWriteThatWaits() {
+        replica.lay(KEY, new Pending(valueAt(1)));
+        replica.takeChanged();
+        replica.slice(Partitions.of(KEY)).merge(KEY, valueAt(2));
+        assertEquals(Set.of(KEY), replica.takeChanged());
     }
 }

@@ -97,4 +97,17 @@ class SetRemovalTest {
                 sender.remove(sets, "a", (OrCell) sets.cell("a").orElseThrow()).isPresent());
         assertFalse(sets.visible("a").isPresent());
     }
+
+    @Test
+    void shouldGoOnHidingATagThatIsStampedAgainWhileItsRemovalWaits() {
+        goLive(NOW_MS);
+        wallMs += DAY_MS;
+        add();
+        sender.goOffline();
+        goLive(NOW_MS); // the tag keeps its name, as a server may have it
+        Op again = sent();
+        sender.remove(sets, "a", (OrCell) sets.cell("a").orElseThrow());
+        reject(ErrorCode.FUTURE_STAMP, again);
+        assertFalse(sets.visible("a").isPresent());
+    }
 }

@@ -15,6 +15,8 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
+import io.topgun.protocol.Run;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,10 +46,12 @@ class WrongClockTest {
     }
 
     private void set(Object value) {
+        set(replica, value);
+    }
+
+    private void set(Replica by, Object value) {
         var unused = sender.submit(
-                replica,
-                "a",
-                codec.set(value, at -> Life.of(0, IDLE_MS, at.ms()), Optional.empty(), Limits.defaults()));
+                by, "a", codec.set(value, at -> Life.of(0, IDLE_MS, at.ms()), Optional.empty(), Limits.defaults()));
     }
 
     /** Reads it for twice its idle time, until the clock shows a time. */
@@ -144,5 +148,62 @@ class WrongClockTest {
         elapsedMs += IDLE_MS;
         wallMs = SERVER_MS + IDLE_MS;
         assertEquals(SERVER_MS + IDLE_MS, clock.next().ms());
+    }
+
+    @Test
+    void shouldStampAgainBehindAWriteThatIsAheadByLittleAndKeepsItsStamp() {
+        wallMs = SERVER_MS + Limits.defaults().clockAheadMsMax() / 2;
+        set("first");
+        wallMs += HOUR_MS;
+        set("second");
+        assertEquals(Optional.of("second"), last(connect()));
+    }
+
+    /** A selection has no cell of a confirmed write from which the clock could learn of it. */
+    @Test
+    void shouldStampAgainBehindAWriteToASelectionThatIsConfirmed() {
+        Replica part = new OpenMap("n", MapKind.VALUES, new Receding(() -> 0)).open("n?{\"f\":1}", clock, turns);
+        wallMs = SERVER_MS;
+        connect();
+        wallMs += Limits.defaults().clockAheadMsMax() / 2;
+        set(part, "first");
+        Op first = nextOps().getFirst();
+        sender.onAck(new Message.Ack(Level.APPLIED, List.of(new Run(first.id(), 1)), List.of(), SERVER_MS), 0);
+        sender.goOffline();
+        wallMs += HOUR_MS;
+        set(part, "second");
+        assertEquals(
+                Optional.of("second"), last(List.of(first.delta(), connect().getFirst())));
+    }
+
+    @Test
+    void shouldWriteBehindWhatWasMovedWhereTheClockWasBehind() {
+        wallMs = SERVER_MS - HOUR_MS;
+        set("first");
+        set("second");
+        List<Cell> sent = new ArrayList<>(connect());
+        set("third");
+        sent.add(nextOps().getFirst().delta());
+        assertEquals(Optional.of("third"), last(sent));
+    }
+
+    @Test
+    void shouldComeBackFromTheFutureThoughNoWriteWaits() {
+        wallMs = SERVER_MS + HOUR_MS;
+        clock.next();
+        connect();
+        assertEquals(SERVER_MS, clock.next().ms());
+    }
+
+    @Test
+    void shouldHaveTheTimeOfTheServerThoughItHasRunForLongBeforeTheContact() {
+        wallMs = SERVER_MS;
+        elapsedMs = HOUR_MS;
+        connect();
+        assertEquals(SERVER_MS, clock.nowMs());
+    }
+
+    private Optional<Object> last(List<Cell> sent) {
+        return sent.stream().reduce(Cell::merge).flatMap(codec::read);
     }
 }
