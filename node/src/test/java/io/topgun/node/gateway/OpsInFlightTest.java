@@ -161,7 +161,7 @@ class OpsInFlightTest {
             inFlight.submit(frame(List.of(new Op(id, "m", "k", large))), Allowed.ALL, 10);
         }
         assertTrue(inFlight.isFull(1_000));
-        submitted.get(Partitions.of("k")).submission().completed(List.of(), Level.PERSISTED);
+        submitted.values().forEach(last -> last.submission().completed(List.of(), Level.PERSISTED));
         ack();
         assertFalse(inFlight.isFull(1_000));
     }
