@@ -40,11 +40,15 @@ import org.apache.pekko.cluster.typed.Cluster;
  */
 public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private static final Duration EVERY = Duration.ofMillis(250);
+    /** All nodes ask the oldest one, about what hardly ever happens. */
+    private static final Duration REGISTRATIONS_EVERY = Duration.ofSeconds(10);
 
     /** What a keeper is told. */
     public sealed interface Command {}
 
     private record Tick() implements Command {}
+
+    private record CheckRegistrations() implements Command {}
 
     /** The node stops, and its regions have begun to hand off what they have. */
     private record HandsOff() implements Command {}
@@ -83,6 +87,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
         Leftovers leftovers = new Leftovers(settings.replicas(), settings.keepMoved());
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, EVERY);
+            timers.startTimerWithFixedDelay(new CheckRegistrations(), REGISTRATIONS_EVERY);
             Function<Slot, Behavior<PartitionReplica.Command>> replica = slot -> Behaviors.setup(own -> {
                 leftovers.begins(slot.partition());
                 context.getSelf().tell(new Runs(slot, own.getSelf()));
@@ -128,6 +133,11 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
     private Behavior<Command> onCommand(Command command) {
         switch (command) {
             case Tick tick -> onTick();
+            case CheckRegistrations check -> {
+                if (!isHandingOff) {
+                    regions.stayRegistered();
+                }
+            }
             case HandsOff handsOff -> isHandingOff = true;
             case Answered(Placed placed) -> {
                 isAsking = false;

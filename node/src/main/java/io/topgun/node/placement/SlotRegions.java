@@ -41,6 +41,7 @@ final class SlotRegions {
 
     private final ActorSystem<?> system;
     private final List<ActorRef> regions = new ArrayList<>();
+    private final List<Registration> registrations = new ArrayList<>();
 
     /** Starts them; each stripe is a type of entity, as that is what has a coordinator. */
     SlotRegions(
@@ -59,8 +60,15 @@ final class SlotRegions {
                             new StuckMoves(system, key.name(), allocation.apply(stripes.stripe(number))))
                     .withStopMessage(new PartitionReplica.Stop())
                     .withSettings(settings);
-            regions.add(Adapter.toClassic(ClusterSharding.get(system).init(entity)));
+            ActorRef region = Adapter.toClassic(ClusterSharding.get(system).init(entity));
+            regions.add(region);
+            registrations.add(new Registration(system, key.name(), region));
         }
+    }
+
+    /** To be done now and then; see {@link Registration}. */
+    void stayRegistered() {
+        registrations.forEach(Registration::renewIfDropped);
     }
 
     /** Has a slot placed if it is not, and its replica started there. */

@@ -1,0 +1,71 @@
+package io.topgun.node.placement;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$Register;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.cluster.sharding.ShardRegion.ShardRegionStats;
+import org.apache.pekko.pattern.Patterns;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * That the coordinator of a stripe knows this node's region, which Pekko 1.7 sees to once only.
+ *
+ * <p>A coordinator may hear that a node is up before the {@code ClusterRemoteWatcher} beside it does. If an earlier run had the same address,
+ * that tells it that the new region has ended. It is dropped without a word, and would get no slot until the coordinator moves.
+ */
+final class Registration {
+    private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ActorSystem<?> system;
+    private final String entityType;
+    private final ActorRef region;
+
+    Registration(ActorSystem<?> system, String entityType, ActorRef region) {
+        this.system = system;
+        this.entityType = entityType;
+        this.region = region;
+    }
+
+    /** Takes the next step if the region was dropped; fails if an answer does not come. One that has no coordinator yet tells of no nodes. */
+    CompletionStage<Void> renewIfDropped() {
+        return Patterns.ask(region, ShardRegion.getCurrentRegionsInstance(), ANSWER_TIMEOUT)
+                .thenApply(answer -> ((ShardRegion.CurrentRegions) answer).getRegions())
+                .thenCompose(known -> known.isEmpty() || known.contains(system.address())
+                        ? CompletableFuture.completedFuture(null)
+                        : Patterns.ask(region, ShardRegion.getRegionStatsInstance(), ANSWER_TIMEOUT)
+                                .thenAccept(own -> renew((ShardRegionStats) own, known)));
+    }
+
+    /** The slots that it had been given go first: the coordinator would never move them, and might put a sibling beside them. */
+    private void renew(ShardRegionStats own, Set<Address> known) {
+        if (own.getStats().isEmpty() && own.getFailed().isEmpty()) {
+            LOG.warn("The coordinator of {} has dropped this node, which registers again", entityType);
+            known.forEach(this::registerAt); // it is on one of them
+        } else {
+            Stream.concat(own.getStats().keySet().stream(), own.getFailed().stream())
+                    .forEach(this::handOff);
+        }
+    }
+
+    private void registerAt(Address node) {
+        system.classicSystem()
+                .actorSelection(node + StuckMoves.coordinator(entityType))
+                .tell(new ShardCoordinator$Internal$Register(region), region);
+    }
+
+    private void handOff(String slot) {
+        region.tell(new ShardCoordinator$Internal$BeginHandOff(slot), ActorRef.noSender());
+        region.tell(new ShardCoordinator$Internal$HandOff(slot), ActorRef.noSender());
+    }
+}

@@ -1,0 +1,191 @@
+package io.topgun.node.placement;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.typesafe.config.ConfigFactory;
+import io.topgun.node.partition.PartitionReplica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
+import org.apache.pekko.cluster.sharding.ShardCoordinator;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$RegionStopped;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import scala.collection.immutable.IndexedSeq;
+import scala.concurrent.Future;
+
+/** Two real members, of which the first has the coordinator. */
+class RegistrationTest {
+    private static final Slot SLOT = new Slot(0, 0);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String STRIPE = "stripe-0";
+    private static final String SETTINGS = """
+            pekko.actor.provider = cluster
+            pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
+            pekko.cluster { jmx.enabled = off, gossip-interval = 100ms, leader-actions-interval = 100ms }
+            pekko.cluster { retry-unsuccessful-join-after = 500ms, allow-weakly-up-members = off }
+            pekko.cluster.sharding.retry-interval = 100ms
+            pekko.coordinated-shutdown.run-by-actor-system-terminate = off
+            """;
+
+    private final List<Member> members = new ArrayList<>();
+    private final List<String> replicas = new CopyOnWriteArrayList<>();
+    private final Member first = new Member(0);
+
+    private final class Member {
+        final ActorTestKit kit;
+        final Cluster cluster;
+        final SlotRegions regions;
+
+        Member(int port) {
+            kit = ActorTestKit.create("topgun", ConfigFactory.parseString(SETTINGS.formatted(port)));
+            cluster = Cluster.get(kit.system());
+            regions = new SlotRegions(
+                    kit.system(), new Stripes(1, moving -> {}), stripe -> new Elsewhere(), slot -> replica());
+            members.add(this);
+            cluster.join(members.getFirst().address());
+        }
+
+        Address address() {
+            return cluster.selfAddress();
+        }
+
+        ActorRef region() {
+            return ClusterSharding.get(kit.system()).shardRegion(STRIPE);
+        }
+
+        ActorRef find(String path) {
+            ActorSelection named = kit.system().classicSystem().actorSelection(path);
+            return named.resolveOne(PATIENCE).toCompletableFuture().join();
+        }
+
+        Object ask(Object question) {
+            return Patterns.ask(region(), question, PATIENCE)
+                    .toCompletableFuture()
+                    .join();
+        }
+
+        /** Those whom its coordinator knows; nobody until it has registered. */
+        Set<Address> known() {
+            return ((ShardRegion.CurrentRegions) ask(ShardRegion.getCurrentRegionsInstance())).getRegions();
+        }
+
+        void awaitKnown(Member... all) {
+            Set<Address> wanted = Stream.of(all).map(Member::address).collect(Collectors.toSet());
+            await().atMost(PATIENCE).until(this::known, wanted::equals);
+        }
+
+        void renewUntil(Callable<Boolean> condition) {
+            await().atMost(PATIENCE).until(() -> {
+                regions.stayRegistered();
+                return condition.call();
+            });
+        }
+    }
+
+    /** Gives a slot to the other member, if the coordinator knows one. */
+    private static final class Elsewhere extends ShardCoordinator.AbstractShardAllocationStrategy {
+        @Override
+        public Future<ActorRef> allocateShard(ActorRef asker, String id, Map<ActorRef, IndexedSeq<String>> current) {
+            return current.keySet().stream()
+                    .filter(region -> region.path().address().hasGlobalScope())
+                    .findAny()
+                    .map(Futures::successful)
+                    .orElseGet(() -> Futures.<ActorRef>promise().future());
+        }
+
+        @Override
+        public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+            return Futures.successful(Set.of());
+        }
+    }
+
+    private Behavior<PartitionReplica.Command> replica() {
+        return Behaviors.setup(context -> {
+            replicas.add("started");
+            return Behaviors.receiveMessage(command -> command instanceof PartitionReplica.Stop
+                    ? Behaviors.stopped(() -> replicas.add("stopped"))
+                    : Behaviors.same());
+        });
+    }
+
+    @AfterEach
+    void end() {
+        members.forEach(member -> member.kit.shutdownTestKit());
+    }
+
+    @Test
+    void shouldBeGivenSlotsThoughItWasTakenForItsEarlierRun() {
+        Member earlier = new Member(0);
+        earlier.awaitKnown(first, earlier);
+        earlier.kit.shutdownTestKit();
+        first.cluster.down(earlier.address());
+        first.awaitKnown(first);
+        await().atMost(PATIENCE)
+                .until(() -> first.cluster.state().memberTombstones().nonEmpty());
+        ActorRef watcher = first.find("/system/remote-watcher");
+        first.cluster.unsubscribe(watcher); // as if it were the last to be told
+
+        Member again = new Member(earlier.address().getPort().orElseThrow());
+        again.awaitKnown(first);
+        first.cluster.subscribe(watcher, ClusterEvent.MemberEvent.class, ClusterEvent.MemberTombstonesChanged.class);
+
+        again.renewUntil(() -> again.known().contains(again.address()));
+        again.regions.start(SLOT);
+        await().atMost(PATIENCE).until(() -> replicas.equals(List.of("started")));
+    }
+
+    @Test
+    void shouldStopItsReplicasBeforeItRegistersAgain() {
+        Member second = withReplica();
+        ActorRef region = first.find(second.region().path().toStringWithAddress(second.address()));
+        first.find(StuckMoves.coordinator(STRIPE))
+                .tell(new ShardCoordinator$Internal$RegionStopped(region), ActorRef.noSender());
+        second.awaitKnown(first);
+
+        second.renewUntil(() -> second.known().contains(second.address()));
+
+        assertEquals(List.of("started", "stopped"), replicas);
+        second.regions.start(SLOT);
+        await().atMost(PATIENCE).until(() -> replicas.size() == 3);
+    }
+
+    @Test
+    void shouldLeaveItsReplicasAloneWhileItIsKnown() {
+        Member second = withReplica();
+        new Registration(second.kit.system(), STRIPE, second.region())
+                .renewIfDropped()
+                .toCompletableFuture()
+                .join();
+        var slots = (ShardRegion.ShardRegionStats) second.ask(ShardRegion.getRegionStatsInstance());
+        assertEquals(Map.of(SLOT.id(), 1), slots.getStats());
+        assertEquals(List.of("started"), replicas);
+    }
+
+    private Member withReplica() {
+        Member second = new Member(0);
+        second.awaitKnown(first, second);
+        second.regions.start(SLOT);
+        await().atMost(PATIENCE).until(() -> replicas.equals(List.of("started")));
+        return second;
+    }
+}
