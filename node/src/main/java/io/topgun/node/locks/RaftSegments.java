@@ -4,18 +4,25 @@ import static org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy.
 
 import io.topgun.node.files.WholeFile;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
@@ -26,6 +33,8 @@ final class RaftSegments {
     private static final String OPEN = "log_inprogress_";
     /** With their digests; not drafts, nor what others have put there. */
     private static final String SNAPSHOTS = "snapshot.*_*[0-9]{,.md5}";
+    /** What a disk writes as a whole, at least. */
+    private static final int SECTOR_BYTES = 512;
 
     private final Path dir;
 
@@ -37,7 +46,7 @@ final class RaftSegments {
 
         /** As Ratis does when it begins the next one. */
         void close() throws IOException {
-            if (String.valueOf(file.getFileName()).startsWith(OPEN)) {
+            if (isOpen(file)) {
                 Files.move(file, file.resolveSibling("log_" + first + "-" + last));
             }
         }
@@ -48,12 +57,13 @@ final class RaftSegments {
     }
 
     /**
-     * Does again what a power cut has undone, before Ratis reads the log.
+     * Does again what a power cut has undone, and drops an entry that it has torn, before Ratis reads the log.
      *
      * @throws IOException if the log does not go on from its snapshot to all that was applied, or has an entry twice; nothing is changed then
      */
     void recover(RaftStorage storage, long snapshotIndex, long appliedIndex) throws IOException {
-        List<Segment> segments = read(storage);
+        Map<Path, Integer> tornAt = new HashMap<>();
+        List<Segment> segments = read(storage, tornAt);
         refuseOverlap(segments);
         long endWithoutGap = snapshotIndex
                 + segments.stream()
@@ -61,6 +71,11 @@ final class RaftSegments {
                         .sum();
         if (endWithoutGap < appliedIndex || segments.stream().anyMatch(one -> one.last() > endWithoutGap)) {
             throw new IOException(dir + " lacks what was decided: a file is missing, damaged or cut short");
+        }
+        for (Map.Entry<Path, Integer> torn : tornAt.entrySet()) {
+            try (FileChannel file = FileChannel.open(torn.getKey(), StandardOpenOption.WRITE)) {
+                file.truncate(torn.getValue());
+            }
         }
         syncSnapshot(storage, WholeFile::syncAnew);
         for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
@@ -115,23 +130,47 @@ final class RaftSegments {
         return first;
     }
 
-    private static List<Segment> read(RaftStorage storage) throws IOException {
+    private static boolean isOpen(Path file) {
+        return String.valueOf(file.getFileName()).startsWith(OPEN);
+    }
+
+    /** Notes where the torn entry begins of each file that has one. */
+    private static List<Segment> read(RaftStorage storage, Map<Path, Integer> tornAt) throws IOException {
         List<Segment> segments = new ArrayList<>();
         for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
             Path file = found.getPath();
             LongSummaryStatistics indexes = new LongSummaryStatistics();
-            LogSegment.readSegmentFile(
-                    file.toFile(),
-                    found.getStartEnd(),
-                    RaftPace.MESSAGE,
-                    EXCEPTION,
-                    null,
-                    entry -> indexes.accept(entry.getIndex()));
+            try {
+                LogSegment.readSegmentFile(
+                        file.toFile(),
+                        found.getStartEnd(),
+                        RaftPace.MESSAGE,
+                        EXCEPTION,
+                        null,
+                        entry -> indexes.accept(entry.getIndex()));
+            } catch (ChecksumException e) {
+                int at = Math.toIntExact(e.getPos());
+                if (!isOpen(file) || !isTorn(Files.readAllBytes(file), at)) {
+                    throw e;
+                }
+                tornAt.put(file, at);
+            }
             if (indexes.getCount() > 0) { // Ratis deletes the others
                 segments.add(new Segment(file, indexes.getMin(), indexes.getMax()));
             }
         }
         return segments;
+    }
+
+    /**
+     * Whether nothing was written from a sector of this entry on, so that it was never synced. Ratis forgives that only where the file ends, but
+     * writes over zeros. A kill may end a write between two pages, too.
+     */
+    private static boolean isTorn(byte[] file, int at) throws IOException {
+        CodedInputStream entry = CodedInputStream.newInstance(file, at, file.length - at);
+        int bytes = entry.readRawVarint32() + entry.getTotalBytesRead() + Integer.BYTES; // with its length and checksum
+        int lastSector = (at + bytes - 1) / SECTOR_BYTES * SECTOR_BYTES;
+        return IntStream.range(lastSector, file.length).allMatch(i -> file[i] == 0);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.topgun.node.locks;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,10 +13,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -22,9 +26,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The files of a log as btrfs leaves them at a power cut: the newest is there, and what was done to those before is undone. */
+/** The files of a log behind a power cut: the newest is there, maybe torn, and on btrfs what was done to those before is undone. */
 @Tag("slow")
 class RaftSegmentsTest extends RaftServers {
+    /** Its entry has several sectors. */
+    private static final String LONG = "x".repeat(2_000);
+
     private final List<Long> fences = new ArrayList<>();
 
     /** Each start begins another file of the log; gives a copy of it. */
@@ -86,6 +93,54 @@ class RaftSegmentsTest extends RaftServers {
         Files.copy(first, file(1, "current/log_0-0"));
         Exception refusal = assertThrows(Exception.class, () -> start(1));
         assertTrue(refusal.toString().contains("overlaps"), refusal::toString);
+    }
+
+    /** The log as a kill leaves it, changed from the sector on that begins amid the entry of {@link #LONG}. */
+    private Path damaged(boolean wasApplied, ObjIntConsumer<byte[]> damage) throws IOException {
+        voters = Set.of(1L);
+        start(1);
+        fences.add(acquire("lock0", "ada"));
+        Path mark = disk(1).resolve(GROUP + "/applied");
+        byte[] before = Files.readAllBytes(mark);
+        acquire(LONG, "ada");
+        Path segment = file(1, "current/log_inprogress_0");
+        byte[] log = Files.readAllBytes(segment); // with the zeros that it was to write over
+        stop(1);
+        remove(1, "sm", "*");
+        if (!wasApplied) {
+            Files.write(mark, before);
+        }
+        damage.accept(log, (new String(log, ISO_8859_1).indexOf(LONG) + LONG.length() / 2) / 512 * 512);
+        return Files.write(segment, log);
+    }
+
+    private static void tear(byte[] log, int from) {
+        Arrays.fill(log, from, log.length, (byte) 0);
+    }
+
+    @Test
+    void shouldGoOnWithoutAnEntryThatIsTorn() throws IOException {
+        damaged(false, RaftSegmentsTest::tear);
+        assertAllLocksAreKnown();
+        assertTrue(acquire(LONG, "bob") > fences.getLast());
+    }
+
+    @Test
+    void shouldHaveNoPartWhenAnEntryLooksTornThatItHadApplied() throws IOException {
+        assertRefusedAndKept(damaged(true, RaftSegmentsTest::tear), "lacks what was decided");
+    }
+
+    /** That one may have been acknowledged. */
+    @Test
+    void shouldHaveNoPartWhenAnEntryIsDamagedThatWasWrittenToItsEnd() throws IOException {
+        assertRefusedAndKept(damaged(false, (log, at) -> Arrays.fill(log, at, at + 512, (byte) 0)), "checksum");
+    }
+
+    private void assertRefusedAndKept(Path segment, String why) throws IOException {
+        byte[] before = Files.readAllBytes(segment);
+        Exception refusal = assertThrows(Exception.class, () -> start(1));
+        assertTrue(refusal.toString().contains(why), refusal::toString);
+        assertArrayEquals(before, Files.readAllBytes(segment));
     }
 
     @Test
