@@ -15,6 +15,9 @@ import org.slf4j.event.Level;
 final class Notices {
     /** Looks that find the same before it is worth a line. */
     private static final int LASTING = 3;
+
+    /** Looks behind which somebody wonders why a node does not get ready. */
+    private static final int SLOW_START = 60;
     /** The next look could come too late to find that partitions still wait. */
     private static final long LAST_LOOK_MS = 2_000;
 
@@ -22,6 +25,8 @@ final class Notices {
     private static final long DISK_BYTES_MIN = 2L << 30;
 
     private boolean isReady;
+    private boolean wasEverReady;
+    private long looks;
     /** Looks that found it otherwise than was said. */
     private int changed;
 
@@ -50,6 +55,7 @@ final class Notices {
         onRoom(withoutRoom).ifPresent(notices::add);
         onAwaited(now).ifPresent(notices::add);
         onReady(whyNotReady).ifPresent(notices::add);
+        onSlowStart(whyNotReady).ifPresent(notices::add);
         return notices;
     }
 
@@ -81,6 +87,14 @@ final class Notices {
         return Optional.of(new Notice(
                 Level.INFO,
                 whyNot.map(why -> "This node is not ready any more: " + why).orElse("This node is ready")));
+    }
+
+    /** After one, two, four minutes and so on; for whom partitions wait is said already. */
+    private Optional<Notice> onSlowStart(Optional<String> whyNot) {
+        wasEverReady |= isReady;
+        boolean isDue = ++looks % SLOW_START == 0 && Long.bitCount(looks / SLOW_START) == 1;
+        return whyNot.filter(why -> isDue && !wasEverReady && awaited.isEmpty())
+                .map(why -> new Notice(Level.INFO, "This node is not ready yet: " + why));
     }
 
     private Optional<Notice> onAwaited(Awaited now) {

@@ -47,6 +47,23 @@ class NoticesTest {
     }
 
     @Test
+    void shouldSayEverMoreSeldomWhyAStartIsNotOverAndNothingOfThatOnceItIs() {
+        for (int minute = 1; minute <= 7; minute++) {
+            look(60, Optional.of("minute " + minute), Awaited.NOBODY);
+        }
+        look(1, READY, Awaited.NOBODY);
+        look(600, NOT_READY, Awaited.NOBODY);
+        assertEquals(
+                List.of(
+                        "INFO This node is not ready yet: minute 1",
+                        "INFO This node is not ready yet: minute 2",
+                        "INFO This node is not ready yet: minute 4",
+                        "INFO This node is ready",
+                        "INFO This node is not ready any more: the disk is full"),
+                log);
+    }
+
+    @Test
     void shouldWarnOnceWhenReplicasLackMemoryForMoreThanAMoment() {
         IntStream.of(5, 0, 9, 8, 7, 7, 6, 0).forEach(partitions -> {
             withoutRoom = partitions;
@@ -60,12 +77,14 @@ class NoticesTest {
 
     @Test
     void shouldWarnOfADiskThatIsNearlyFullWhenHalfOfTheRestIsGone() {
+        look(1, READY, Awaited.NOBODY);
+        log.clear();
         IntStream.concat(
                         IntStream.iterate(5_000, left -> left > 300, left -> left - 1),
                         IntStream.of(600, 400, 5_000, 2_000))
                 .forEach(mebibytes -> {
                     diskFreeBytes = (long) mebibytes << 20;
-                    look(1, NOT_READY, Awaited.NOBODY);
+                    look(1, READY, Awaited.NOBODY);
                 });
         assertEquals(
                 IntStream.of(2047, 1023, 511, 2000)
