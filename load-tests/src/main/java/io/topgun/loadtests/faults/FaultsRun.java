@@ -31,6 +31,8 @@ public final class FaultsRun {
     private long downings;
     private long wrong;
     private long late;
+    /** Its first line, for the last one of the run: that may be all that is kept of it. */
+    private String firstWrong = "";
 
     /**
      * What is run.
@@ -164,6 +166,13 @@ public final class FaultsRun {
     private void judge(List<String> faults) {
         long slow = faults.stream().filter(fault -> fault.startsWith(LATE)).count();
         late += slow;
+        if (wrong == 0) {
+            firstWrong = faults.stream()
+                    .filter(fault -> !fault.startsWith(LATE))
+                    .flatMap(String::lines)
+                    .findFirst()
+                    .orElse("");
+        }
         wrong += faults.size() - slow;
         faults.stream().limit(FAULTS_SHOWN).forEach(fault -> out.println("  FOUND " + fault));
     }
@@ -193,7 +202,7 @@ public final class FaultsRun {
 
     private String verdict() {
         if (wrong > 0) {
-            return "FAILED: " + (wrong + late) + " findings";
+            return "FAILED: " + (wrong + late) + " findings, first " + firstWrong;
         }
         return (late > 0 ? "FAILED: " + late + " times late, but" : "passed:") + " 0 lost, 0 invented, 0 taken back";
     }
