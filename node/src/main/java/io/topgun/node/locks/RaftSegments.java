@@ -17,24 +17,30 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.IntStream;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.apache.ratis.util.function.CheckedConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of a voter's log. Ratis syncs the one that it begins, but not that it has renamed, cut or deleted those before. Behind a power
  * cut btrfs has the one without the other, and on that Ratis never starts again.
  */
 final class RaftSegments {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftSegments.class);
     private static final String OPEN = "log_inprogress_";
     /** With their digests; not drafts, nor what others have put there. */
     private static final String SNAPSHOTS = "snapshot.*_*[0-9]{,.md5}";
     /** What a disk writes as a whole, at least. */
     private static final int SECTOR_BYTES = 512;
+
+    private static final int CHECKSUM_BYTES = 4;
 
     private final Path dir;
 
@@ -73,6 +79,7 @@ final class RaftSegments {
             throw new IOException(dir + " lacks what was decided: a file is missing, damaged or cut short");
         }
         for (Map.Entry<Path, Integer> torn : tornAt.entrySet()) {
+            LOG.info("Dropping the last entry of {}, which was not written to its end", torn.getKey());
             try (FileChannel file = FileChannel.open(torn.getKey(), StandardOpenOption.WRITE)) {
                 file.truncate(torn.getValue());
             }
@@ -167,10 +174,24 @@ final class RaftSegments {
      * writes over zeros. A kill may end a write between two pages, too.
      */
     private static boolean isTorn(byte[] file, int at) throws IOException {
-        CodedInputStream entry = CodedInputStream.newInstance(file, at, file.length - at);
-        int bytes = entry.readRawVarint32() + entry.getTotalBytesRead() + Integer.BYTES; // with its length and checksum
-        int lastSector = (at + bytes - 1) / SECTOR_BYTES * SECTOR_BYTES;
-        return IntStream.range(lastSector, file.length).allMatch(i -> file[i] == 0);
+        int written = file.length;
+        while (file[written - 1] == 0) {
+            written--;
+        }
+        CodedInputStream entry = CodedInputStream.newInstance(file, at, written - at);
+        try {
+            int end = entry.readRawVarint32() + entry.getTotalBytesRead();
+            while (WireFormat.getTagWireType(entry.readTag()) == WireFormat.WIRETYPE_VARINT) {
+                entry.readRawVarint64(); // term and index
+            }
+            // Its body tells where it ends, too: a length that is damaged could reach over sound entries into the
+            // zeros.
+            boolean isLengthSound = entry.readRawVarint32() + entry.getTotalBytesRead() == end;
+            int lastSector = (at + end + CHECKSUM_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
+            return isLengthSound && written <= lastSector;
+        } catch (InvalidProtocolBufferException noBody) {
+            return entry.isAtEnd();
+        }
     }
 
     /**

@@ -23,6 +23,8 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +136,28 @@ class RaftSegmentsTest extends RaftServers {
     @Test
     void shouldHaveNoPartWhenAnEntryIsDamagedThatWasWrittenToItsEnd() throws IOException {
         assertRefusedAndKept(damaged(false, (log, at) -> Arrays.fill(log, at, at + 512, (byte) 0)), "checksum");
+    }
+
+    @Test
+    void shouldGoOnWithoutAnEntryThatIsTornBeforeItsBody() throws IOException {
+        damaged(false, (log, at) -> tear(log, startOfEntry(log, at) + 3));
+        assertAllLocksAreKnown();
+    }
+
+    @Test
+    void shouldHaveNoPartWhenADamagedLengthReachesIntoTheZeros() throws IOException {
+        assertRefusedAndKept(damaged(false, (log, at) -> log[startOfEntry(log, at) + 1] |= 0x40), "checksum");
+    }
+
+    /** Behind the file's header each is a length, so many bytes, and a checksum. */
+    private static int startOfEntry(byte[] log, int within) {
+        int start = 0;
+        for (int next = SegmentedRaftLogFormat.getHeaderLength(); next <= within; ) {
+            start = next;
+            CodedInputStream entry = CodedInputStream.newInstance(log, start, log.length - start);
+            next += assertDoesNotThrow(() -> entry.readRawVarint32()) + entry.getTotalBytesRead() + Integer.BYTES;
+        }
+        return start;
     }
 
     private void assertRefusedAndKept(Path segment, String why) throws IOException {
