@@ -15,9 +15,8 @@ import org.slf4j.event.Level;
 final class Notices {
     /** Looks that find the same before it is worth a line. */
     private static final int LASTING = 3;
-
-    /** Looks behind which somebody wonders why a node does not get ready. */
-    private static final int SLOW_START = 60;
+    /** A minute, behind which somebody wonders why a node does not get ready. */
+    private static final int SLOW_START_LOOKS = 60;
     /** The next look could come too late to find that partitions still wait. */
     private static final long LAST_LOOK_MS = 2_000;
 
@@ -92,7 +91,7 @@ final class Notices {
     /** After one, two, four minutes and so on; for whom partitions wait is said already. */
     private Optional<Notice> onSlowStart(Optional<String> whyNot) {
         wasEverReady |= isReady;
-        boolean isDue = ++looks % SLOW_START == 0 && Long.bitCount(looks / SLOW_START) == 1;
+        boolean isDue = ++looks % SLOW_START_LOOKS == 0 && Long.bitCount(looks / SLOW_START_LOOKS) == 1;
         return whyNot.filter(why -> isDue && !wasEverReady && awaited.isEmpty())
                 .map(why -> new Notice(Level.INFO, "This node is not ready yet: " + why));
     }

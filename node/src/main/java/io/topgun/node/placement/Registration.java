@@ -53,6 +53,8 @@ final class Registration {
             LOG.warn("The coordinator of {} has dropped this node, which registers again", entityType);
             known.forEach(this::registerAt); // it is on one of them
         } else {
+            LOG.warn(
+                    "The coordinator of {} has dropped this node, which stops its replicas of that stripe", entityType);
             Stream.concat(own.getStats().keySet().stream(), own.getFailed().stream())
                     .forEach(this::handOff);
         }
