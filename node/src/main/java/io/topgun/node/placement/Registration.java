@@ -1,15 +1,21 @@
 package io.topgun.node.placement;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$RegionStopped;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$Register;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.sharding.ShardRegion.ShardRegionStats;
@@ -18,10 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * That the coordinator of a stripe knows this node's region, which Pekko 1.7 sees to once only.
+ * That the coordinator of a stripe knows the regions that run, and no others.
  *
- * <p>A coordinator may hear that a node is up before the {@code ClusterRemoteWatcher} beside it does. If an earlier run had the same address,
- * that tells it that the new region has ended. It is dropped without a word, and would get no slot until the coordinator moves.
+ * <p>Pekko 1.7 leaves that to the {@code ClusterRemoteWatcher}, which goes by addresses and hears of members a little earlier or later than the
+ * coordinator. Where a node is back within that time, it may tell that the new region has ended, or never that the earlier one has. Nothing
+ * is logged, and that node gets no slot until the coordinator moves.
  */
 final class Registration {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -35,6 +42,23 @@ final class Registration {
         this.system = system;
         this.entityType = entityType;
         this.region = region;
+    }
+
+    /** Tells a coordinator which of its regions have ended, of those that share an address. */
+    static void dropEnded(Set<ActorRef> known, ActorSelection coordinator) {
+        known.stream().collect(Collectors.groupingBy(ActorRef::path)).values().stream()
+                .filter(runs -> runs.size() > 1)
+                .flatMap(List::stream)
+                .forEach(run -> dropIfEnded(run, coordinator));
+    }
+
+    private static void dropIfEnded(ActorRef run, ActorSelection coordinator) {
+        Patterns.ask(run, new Identify(0), ANSWER_TIMEOUT).thenAccept(answer -> {
+            if (((ActorIdentity) answer).getActorRef().isEmpty()) {
+                LOG.warn("A coordinator has missed the end of {}, and is told now", run.path());
+                coordinator.tell(new ShardCoordinator$Internal$RegionStopped(run), ActorRef.noSender());
+            }
+        });
     }
 
     /** Takes the next step if the region was dropped; fails if an answer does not come. One that has no coordinator yet tells of no nodes. */

@@ -58,6 +58,7 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
 
     @Override
     public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+        Registration.dropEnded(current.keySet(), coordinator); // no other hook is told of them
         moves.keySet().retainAll(inProgress);
         inProgress.forEach(slot -> moves.computeIfAbsent(slot, Move::new).round(current));
         return strategy.rebalance(current, inProgress).map(this::tellStarted, ExecutionContext.parasitic$.MODULE$);

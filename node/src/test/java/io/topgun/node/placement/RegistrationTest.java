@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -27,7 +28,9 @@ import org.apache.pekko.cluster.sharding.ShardCoordinator;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$RegionStopped;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.event.AddressTerminatedTopic;
 import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import scala.collection.immutable.IndexedSeq;
@@ -43,7 +46,7 @@ class RegistrationTest {
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
             pekko.cluster { jmx.enabled = off, gossip-interval = 100ms, leader-actions-interval = 100ms }
             pekko.cluster { retry-unsuccessful-join-after = 500ms, allow-weakly-up-members = off }
-            pekko.cluster.sharding.retry-interval = 100ms
+            pekko.cluster.sharding { retry-interval = 100ms, rebalance-interval = 200ms }
             pekko.coordinated-shutdown.run-by-actor-system-terminate = off
             """;
 
@@ -94,6 +97,20 @@ class RegistrationTest {
             await().atMost(PATIENCE).until(this::known, wanted::equals);
         }
 
+        /** Without a word to the others. */
+        void kill() {
+            var provider =
+                    (RemoteActorRefProvider) ((ExtendedActorSystem) kit.system().classicSystem()).provider();
+            await().atMost(PATIENCE).until(provider.transport().shutdown()::isCompleted);
+            kit.shutdownTestKit();
+        }
+
+        void remove(Member lost) {
+            cluster.down(lost.address());
+            await().atMost(PATIENCE)
+                    .until(() -> cluster.state().memberTombstones().nonEmpty());
+        }
+
         void renewUntil(Callable<Boolean> condition) {
             await().atMost(PATIENCE).until(() -> {
                 regions.stayRegistered();
@@ -138,10 +155,8 @@ class RegistrationTest {
         Member earlier = new Member(0);
         earlier.awaitKnown(first, earlier);
         earlier.kit.shutdownTestKit();
-        first.cluster.down(earlier.address());
+        first.remove(earlier);
         first.awaitKnown(first);
-        await().atMost(PATIENCE)
-                .until(() -> first.cluster.state().memberTombstones().nonEmpty());
         ActorRef watcher = first.find("/system/remote-watcher");
         first.cluster.unsubscribe(watcher); // as if it were the last to be told
 
@@ -152,6 +167,24 @@ class RegistrationTest {
         again.renewUntil(() -> again.known().contains(again.address()));
         again.regions.start(SLOT);
         await().atMost(PATIENCE).until(() -> replicas.equals(List.of("started")));
+    }
+
+    @Test
+    void shouldBeGivenTheSlotsOfItsEarlierRunThoughTheEndOfThatWasMissed() {
+        Member earlier = withReplica();
+        // As one that has begun to watch just behind the news of that address, which the watcher takes for told.
+        AddressTerminatedTopic.get(first.kit.system().classicSystem())
+                .unsubscribe(first.find(StuckMoves.coordinator(STRIPE)));
+        earlier.kill();
+        first.remove(earlier);
+        replicas.clear();
+
+        Member again = new Member(earlier.address().getPort().orElseThrow());
+
+        await().atMost(PATIENCE).until(() -> {
+            again.regions.start(SLOT);
+            return replicas.equals(List.of("started"));
+        });
     }
 
     @Test
