@@ -21,6 +21,7 @@ import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.sharding.ShardRegion.ShardRegionStats;
@@ -73,8 +74,11 @@ final class SlotRegions {
 
     /** Has a slot placed if it is not, and its replica started there. */
     void start(Slot slot) {
-        regions.get(Stripes.of(slot.partition(), regions.size()))
-                .tell(new ShardingEnvelope<>(slot.id(), new PartitionReplica.Start()), ActorRef.noSender());
+        ActorRef region = regions.get(Stripes.of(slot.partition(), regions.size()));
+        // It forgets the home, and asks anew: as a coordinator, it may have missed the end of a node (see
+        // Registration).
+        region.tell(new ShardCoordinator$Internal$BeginHandOff(slot.id()), ActorRef.noSender());
+        region.tell(new ShardingEnvelope<>(slot.id(), new PartitionReplica.Start()), ActorRef.noSender());
     }
 
     /** What is placed on all nodes, as far as that is told in time; it does not fail. */

@@ -170,19 +170,27 @@ class RegistrationTest {
     }
 
     @Test
-    void shouldBeGivenTheSlotsOfItsEarlierRunThoughTheEndOfThatWasMissed() {
+    void shouldGetTheSlotsOfItsEarlierRunThoughTheCoordinatorMissedItsEnd() {
+        assertStartsAgainThoughMissedBy(StuckMoves.coordinator(STRIPE));
+    }
+
+    @Test
+    void shouldGetTheSlotsOfItsEarlierRunThoughWhoStartsThemMissedItsEnd() {
+        assertStartsAgainThoughMissedBy(first.region().path().toStringWithoutAddress());
+    }
+
+    /** As one that began to watch just behind the news of that address, which the remote watcher takes for told. */
+    private void assertStartsAgainThoughMissedBy(String watcher) {
         Member earlier = withReplica();
-        // As one that has begun to watch just behind the news of that address, which the watcher takes for told.
-        AddressTerminatedTopic.get(first.kit.system().classicSystem())
-                .unsubscribe(first.find(StuckMoves.coordinator(STRIPE)));
+        AddressTerminatedTopic.get(first.kit.system().classicSystem()).unsubscribe(first.find(watcher));
         earlier.kill();
         first.remove(earlier);
         replicas.clear();
 
-        Member again = new Member(earlier.address().getPort().orElseThrow());
+        new Member(earlier.address().getPort().orElseThrow());
 
         await().atMost(PATIENCE).until(() -> {
-            again.regions.start(SLOT);
+            first.regions.start(SLOT);
             return replicas.equals(List.of("started"));
         });
     }
@@ -217,7 +225,7 @@ class RegistrationTest {
     private Member withReplica() {
         Member second = new Member(0);
         second.awaitKnown(first, second);
-        second.regions.start(SLOT);
+        first.regions.start(SLOT);
         await().atMost(PATIENCE).until(() -> replicas.equals(List.of("started")));
         return second;
     }
