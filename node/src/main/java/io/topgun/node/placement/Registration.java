@@ -1,17 +1,14 @@
 package io.topgun.node.placement;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff;
@@ -44,21 +41,25 @@ final class Registration {
         this.region = region;
     }
 
-    /** Tells a coordinator which of its regions have ended, of those that share an address. */
-    static void dropEnded(Set<ActorRef> known, ActorSelection coordinator) {
-        known.stream().collect(Collectors.groupingBy(ActorRef::path)).values().stream()
-                .filter(runs -> runs.size() > 1)
-                .flatMap(List::stream)
-                .forEach(run -> dropIfEnded(run, coordinator));
-    }
-
-    private static void dropIfEnded(ActorRef run, ActorSelection coordinator) {
-        Patterns.ask(run, new Identify(0), ANSWER_TIMEOUT).thenAccept(answer -> {
-            if (((ActorIdentity) answer).getActorRef().isEmpty()) {
-                LOG.warn("A coordinator has missed the end of {}, and is told now", run.path());
-                coordinator.tell(new ShardCoordinator$Internal$RegionStopped(run), ActorRef.noSender());
+    /** Where regions share an address, tells their coordinator that all have ended but the one that answers there. */
+    static void dropEnded(ActorSystem<?> system, Set<ActorRef> known, ActorSelection coordinator) {
+        known.stream().collect(Collectors.groupingBy(ActorRef::path)).forEach((path, runs) -> {
+            if (runs.size() > 1) {
+                // That one of them is not found would prove nothing: remoting says so, too, of a question that it could
+                // not send.
+                system.classicSystem()
+                        .actorSelection(path)
+                        .resolveOne(ANSWER_TIMEOUT)
+                        .thenAccept(running -> runs.stream()
+                                .filter(run -> !run.equals(running))
+                                .forEach(run -> drop(run, coordinator)));
             }
         });
+    }
+
+    private static void drop(ActorRef ended, ActorSelection coordinator) {
+        LOG.warn("A coordinator has missed the end of {}, and is told now", ended.path());
+        coordinator.tell(new ShardCoordinator$Internal$RegionStopped(ended), ActorRef.noSender());
     }
 
     /** Takes the next step if the region was dropped; fails if an answer does not come. One that has no coordinator yet tells of no nodes. */

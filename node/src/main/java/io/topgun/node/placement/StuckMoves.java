@@ -32,6 +32,7 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
+    private final ActorSystem<?> system;
     private final AbstractShardAllocationStrategy strategy;
     /** It runs on this node if it asks this strategy. */
     private final ActorSelection coordinator;
@@ -41,6 +42,7 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
     private final Map<String, Move> moves = new HashMap<>();
 
     StuckMoves(ActorSystem<?> system, String entityType, AbstractShardAllocationStrategy strategy) {
+        this.system = system;
         this.strategy = strategy;
         this.coordinator = system.classicSystem().actorSelection(coordinator(entityType));
         this.workers = system.classicSystem().actorSelection(coordinator(entityType) + "/*");
@@ -58,7 +60,7 @@ final class StuckMoves extends AbstractShardAllocationStrategy {
 
     @Override
     public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
-        Registration.dropEnded(current.keySet(), coordinator); // no other hook is told of them
+        Registration.dropEnded(system, current.keySet(), coordinator); // no other hook is told of them
         moves.keySet().retainAll(inProgress);
         inProgress.forEach(slot -> moves.computeIfAbsent(slot, Move::new).round(current));
         return strategy.rebalance(current, inProgress).map(this::tellStarted, ExecutionContext.parasitic$.MODULE$);
