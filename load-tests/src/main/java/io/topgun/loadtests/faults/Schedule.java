@@ -86,7 +86,7 @@ final class Schedule {
         Random random = new Random(seed);
         Collections.shuffle(all, random);
         if (faults.contains(Fault.KILL)) {
-            all.addAll(Collections.nCopies(kills - 1, Fault.KILL));
+            all.addAll(Collections.nCopies(Math.max(kills - 1, 0), Fault.KILL));
         }
         return steps(random, all, nodes);
     }
