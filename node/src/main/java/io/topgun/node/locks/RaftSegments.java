@@ -184,8 +184,7 @@ final class RaftSegments {
             while (WireFormat.getTagWireType(entry.readTag()) == WireFormat.WIRETYPE_VARINT) {
                 entry.readRawVarint64(); // term and index
             }
-            // Its body tells where it ends, too: a length that is damaged could reach over sound entries into the
-            // zeros.
+            // Its body tells its end, too: a damaged length could reach over sound entries into the zeros.
             boolean isLengthSound = entry.readRawVarint32() + entry.getTotalBytesRead() == end;
             int lastSector = (at + end + CHECKSUM_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
             return isLengthSound && written <= lastSector;

@@ -45,8 +45,7 @@ final class Registration {
     static void dropEnded(ActorSystem<?> system, Set<ActorRef> known, ActorSelection coordinator) {
         known.stream().collect(Collectors.groupingBy(ActorRef::path)).forEach((path, runs) -> {
             if (runs.size() > 1) {
-                // That one of them is not found would prove nothing: remoting says so, too, of a question that it could
-                // not send.
+                // "Not found" would prove nothing: remoting also says that of a question that it could not send.
                 system.classicSystem()
                         .actorSelection(path)
                         .resolveOne(ANSWER_TIMEOUT)

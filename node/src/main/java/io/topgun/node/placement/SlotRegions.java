@@ -75,8 +75,7 @@ final class SlotRegions {
     /** Has a slot placed if it is not, and its replica started there. */
     void start(Slot slot) {
         ActorRef region = regions.get(Stripes.of(slot.partition(), regions.size()));
-        // It forgets the home, and asks anew: as a coordinator, it may have missed the end of a node (see
-        // Registration).
+        // So it asks for the home anew: it may have missed the end of a node, as a coordinator may (Registration).
         region.tell(new ShardCoordinator$Internal$BeginHandOff(slot.id()), ActorRef.noSender());
         region.tell(new ShardingEnvelope<>(slot.id(), new PartitionReplica.Start()), ActorRef.noSender());
     }
