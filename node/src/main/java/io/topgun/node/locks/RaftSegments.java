@@ -13,15 +13,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 import org.apache.ratis.util.function.CheckedConsumer;
@@ -50,11 +52,9 @@ final class RaftSegments {
             return Math.max(0, last - Math.max(first - 1, index));
         }
 
-        /** As Ratis does when it begins the next one. */
-        void close() throws IOException {
-            if (isOpen(file)) {
-                Files.move(file, file.resolveSibling("log_" + first + "-" + last));
-            }
+        /** As Ratis names it when it has cut it, or begins the next one. */
+        Path closed() {
+            return file.resolveSibling("log_" + first + "-" + last);
         }
     }
 
@@ -92,9 +92,11 @@ final class RaftSegments {
         for (Segment replaced : segments.subList(0, keptFrom)) {
             Files.delete(replaced.file());
         }
-        for (int i = keptFrom; i < segments.size() - 1; i++) {
-            if (segments.get(i).last() + 1 == segments.get(i + 1).first()) {
-                segments.get(i).close();
+        for (int i = keptFrom; i < segments.size(); i++) {
+            Segment kept = segments.get(i);
+            boolean isFollowed = i + 1 < segments.size() && segments.get(i + 1).first() == kept.last() + 1;
+            if (isFollowed || !isOpen(kept.file())) {
+                Files.move(kept.file(), kept.closed());
             }
         }
         WholeFile.sync(dir);
@@ -146,48 +148,66 @@ final class RaftSegments {
         List<Segment> segments = new ArrayList<>();
         for (LogSegmentPath found : LogSegmentPath.getLogSegmentPaths(storage)) {
             Path file = found.getPath();
-            LongSummaryStatistics indexes = new LongSummaryStatistics();
-            try {
-                LogSegment.readSegmentFile(
-                        file.toFile(),
-                        found.getStartEnd(),
-                        RaftPace.MESSAGE,
-                        EXCEPTION,
-                        null,
-                        entry -> indexes.accept(entry.getIndex()));
-            } catch (ChecksumException e) {
-                int at = Math.toIntExact(e.getPos());
-                if (!isOpen(file) || !isTorn(Files.readAllBytes(file), at)) {
-                    throw e;
+            List<LogEntryProto> entries = soundEntries(found);
+            if (!entries.isEmpty()) { // Ratis deletes the others
+                segments.add(new Segment(
+                        file, entries.getFirst().getIndex(), entries.getLast().getIndex()));
+                if (segments.getLast().closed().equals(file)) {
+                    continue; // what is behind them was to be cut off
                 }
-                tornAt.put(file, at);
             }
-            if (indexes.getCount() > 0) { // Ratis deletes the others
-                segments.add(new Segment(file, indexes.getMin(), indexes.getMax()));
+            byte[] bytes = Files.readAllBytes(file);
+            int end = SegmentedRaftLogFormat.getHeaderLength();
+            for (LogEntryProto entry : entries) {
+                end += CodedOutputStream.computeMessageSizeNoTag(entry) + CHECKSUM_BYTES;
+            }
+            if (written(bytes) > end) {
+                if (!isOpen(file) || !isTorn(bytes, end)) {
+                    throw new IOException(file + " is damaged at byte " + end);
+                }
+                tornAt.put(file, end);
             }
         }
         return segments;
     }
 
-    /**
-     * Whether nothing was written from a sector of this entry on, so that it was never synced. Ratis forgives that only where the file ends, but
-     * writes over zeros. A kill may end a write between two pages, too.
-     */
-    private static boolean isTorn(byte[] file, int at) throws IOException {
+    /** Those before the first that is not whole. Ratis takes one that reaches past the file for torn, however many sound ones it covers. */
+    private static List<LogEntryProto> soundEntries(LogSegmentPath of) throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        try {
+            LogSegment.readSegmentFile(
+                    of.getPath().toFile(), of.getStartEnd(), RaftPace.MESSAGE, EXCEPTION, null, entries::add);
+        } catch (ChecksumException | InvalidProtocolBufferException e) {
+            LOG.debug("{} has an entry that is not whole", of.getPath(), e);
+        }
+        return entries;
+    }
+
+    /** How many bytes there are before the zeros that Ratis writes over. */
+    private static int written(byte[] file) {
         int written = file.length;
-        while (file[written - 1] == 0) {
+        while (written > 0 && file[written - 1] == 0) {
             written--;
         }
+        return written;
+    }
+
+    /**
+     * Whether the file ends amid this entry, or nothing was written from a sector of it on, so that it was never synced. Ratis forgives only the
+     * former. A kill may end a write between two pages, too.
+     */
+    private static boolean isTorn(byte[] file, int at) throws IOException {
+        int written = written(file);
         CodedInputStream entry = CodedInputStream.newInstance(file, at, written - at);
         try {
-            int end = entry.readRawVarint32() + entry.getTotalBytesRead();
+            int length = entry.readRawVarint32() + entry.getTotalBytesRead();
             while (WireFormat.getTagWireType(entry.readTag()) == WireFormat.WIRETYPE_VARINT) {
                 entry.readRawVarint64(); // term and index
             }
-            // Its body tells its end, too: a damaged length could reach over sound entries into the zeros.
-            boolean isLengthSound = entry.readRawVarint32() + entry.getTotalBytesRead() == end;
-            int lastSector = (at + end + CHECKSUM_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
-            return isLengthSound && written <= lastSector;
+            // Its body tells its end, too: a damaged length could reach over sound entries.
+            boolean isLengthSound = entry.readRawVarint32() + entry.getTotalBytesRead() == length;
+            int lastByte = at + length + CHECKSUM_BYTES - 1;
+            return isLengthSound && (file.length <= lastByte || written <= lastByte / SECTOR_BYTES * SECTOR_BYTES);
         } catch (InvalidProtocolBufferException noBody) {
             return entry.isAtEnd();
         }

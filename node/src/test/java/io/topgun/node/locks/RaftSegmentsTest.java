@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +28,8 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of a log behind a power cut: the newest is there, maybe torn, and on btrfs what was done to those before is undone. */
 @Tag("slow")
@@ -35,6 +38,7 @@ class RaftSegmentsTest extends RaftServers {
     private static final String LONG = "x".repeat(2_000);
 
     private final List<Long> fences = new ArrayList<>();
+    private int startOfLong;
 
     /** Each start begins another file of the log; gives a copy of it. */
     private Path runAlone() throws IOException {
@@ -112,7 +116,9 @@ class RaftSegmentsTest extends RaftServers {
         if (!wasApplied) {
             Files.write(mark, before);
         }
-        damage.accept(log, (new String(log, ISO_8859_1).indexOf(LONG) + LONG.length() / 2) / 512 * 512);
+        int amid = (new String(log, ISO_8859_1).indexOf(LONG) + LONG.length() / 2) / 512 * 512;
+        startOfLong = startOfEntry(log, amid);
+        damage.accept(log, amid);
         return Files.write(segment, log);
     }
 
@@ -135,7 +141,7 @@ class RaftSegmentsTest extends RaftServers {
     /** That one may have been acknowledged. */
     @Test
     void shouldHaveNoPartWhenAnEntryIsDamagedThatWasWrittenToItsEnd() throws IOException {
-        assertRefusedAndKept(damaged(false, (log, at) -> Arrays.fill(log, at, at + 512, (byte) 0)), "checksum");
+        assertRefusedAndKept(damaged(false, (log, at) -> Arrays.fill(log, at, at + 512, (byte) 0)), "damaged at byte");
     }
 
     @Test
@@ -146,7 +152,46 @@ class RaftSegmentsTest extends RaftServers {
 
     @Test
     void shouldHaveNoPartWhenADamagedLengthReachesIntoTheZeros() throws IOException {
-        assertRefusedAndKept(damaged(false, (log, at) -> log[startOfEntry(log, at) + 1] |= 0x40), "checksum");
+        assertRefusedAndKept(damaged(false, RaftSegmentsTest::lengthen), "damaged at byte");
+    }
+
+    /** Ratis would take that entry for one that was not written to its end, and drop those behind it, too. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldHaveNoPartWhenADamagedLengthReachesPastTheFile(boolean isOpen) throws IOException {
+        Path segment = damaged(false, RaftSegmentsTest::lengthen);
+        cut(segment, startOfLong + 4_096);
+        assertRefusedAndKept(
+                isOpen ? segment : Files.move(segment, segment.resolveSibling("log_0-4")), "damaged at byte");
+    }
+
+    private static void lengthen(byte[] log, int within) {
+        log[startOfEntry(log, within) + 1] |= 0x40;
+    }
+
+    /** Amid its length, its head and its body. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 1_000})
+    void shouldGoOnWithoutAnEntryAmidWhichTheFileEnds(int bytes) throws IOException {
+        cut(damaged(false, (log, at) -> {}), startOfLong + bytes);
+        assertAllLocksAreKnown();
+    }
+
+    /** Ratis renames a file once it has cut it, and looks for it by the entries that it has. */
+    @Test
+    void shouldNameAFileByItsEntriesThatWasCutJustBeforeAKill() throws IOException {
+        Path segment = damaged(false, (log, at) -> {});
+        cut(segment, startOfLong);
+        Path misnamed = Files.move(segment, segment.resolveSibling("log_0-9"));
+        assertAllLocksAreKnown();
+        server(1).machine().takeSnapshot();
+        RaftLog log = division(1).getRaftLog();
+        log.purge(log.getSnapshotIndex()).join();
+        assertFalse(Files.exists(misnamed));
+    }
+
+    private static void cut(Path segment, int bytes) throws IOException {
+        Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), bytes));
     }
 
     /** Behind the file's header each is a length, so many bytes, and a checksum. */
