@@ -3,7 +3,10 @@ import { blockOf, type Entry } from './block-codec.ts';
 import type { Cell } from './cell.ts';
 import { HybridClock } from './clock.ts';
 import { counterCell, SHARE_MS } from './counter-cell.ts';
+import { setDelta, updateDelta } from './delta.ts';
+import { join } from './join.ts';
 import { FOREVER, type Life } from './life.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
 import type { MapKind } from './map-kind.ts';
 import type { Message } from './message.ts';
 import { partitionOf } from './partition.ts';
@@ -23,9 +26,13 @@ let subscriptions: Subscriptions;
 
 beforeEach(() => {
   subscriptions = new Subscriptions(new HybridClock(() => 0, 'me'), () => {});
+  goLive();
+});
+
+function goLive(): void {
   subscriptions.goLive();
   subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
-});
+}
 
 /** The next subscription: the first one is 1. */
 function subscribe(name: string, kind: MapKind = 'map'): Replica {
@@ -209,6 +216,28 @@ describe('the frontier of a partition', () => {
     counters.notify();
     expect(cellOf(counters)).toEqual(counterCell({ ms: 5, plus: 3, minus: 1 }, []));
     expect([counters.get(KEY), counters.size, told]).toEqual([2, 1, []]);
+  });
+
+  it('still holds behind a new connection, on which nothing is sent of the partition', () => {
+    const map = 'cards?{"list":"todo"}';
+    const at = (ms: number) => ({ ms, counter: 0, writer: 'w' });
+    const card = (fields: object) => setDelta(fields, at(1), FOREVER, DEFAULT_LIMITS);
+    const move = (ms: number, list: string) => updateDelta({ list }, at(ms), DEFAULT_LIMITS);
+    const tell = (seq: number, cell: Cell) => {
+      const block = blockOf([{ map, key: KEY, cell }]);
+      subscriptions.handle({ type: 'DELTA', partition: PARTITION, ref: 0, seq, block });
+    };
+    const todo = subscribe(map);
+    subscriptions.handle(
+      snapshot(1, { map, key: KEY, cell: card({ list: 'todo', text: 'milk' }) }),
+    );
+    tell(8, move(4, 'done'));
+    subscriptions.handle(frontier(3)); // it has taken a removal of the text
+    subscriptions.goOffline();
+    goLive();
+    subscriptions.handle({ type: 'SYNCED', subId: 1 });
+    tell(10, join(card({ list: 'todo' }), move(5, 'todo')));
+    expect(todo.get(KEY)).toEqual({ list: 'todo' });
   });
 
   it('leaves what is not confirmed', () => {

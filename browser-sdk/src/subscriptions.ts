@@ -243,9 +243,9 @@ export class Subscriptions {
     const { replica, repairs } = subscription;
     // What nothing was sent of is as it was left, and its store as it is now.
     for (const { storeId, incarnation } of this.#stores.values()) {
-      replica.slices.forEach(({ position, isCaughtUp }, partition) => {
+      replica.slices.forEach(({ position, isCaughtUp, prunedMs }, partition) => {
         if (isCaughtUp || position?.storeId !== storeId || repairs.has(partition)) return;
-        this.#reach(subscription, partition, { storeId, incarnation, seq: position.seq });
+        this.#reach(subscription, partition, { storeId, incarnation, seq: position.seq }, prunedMs);
       });
     }
     settle(subscription);
