@@ -1,15 +1,18 @@
 package io.topgun.node.placement;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$BeginHandOff;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff;
 import org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$RegionStopped;
@@ -61,32 +64,38 @@ final class Registration {
         coordinator.tell(new ShardCoordinator$Internal$RegionStopped(ended), ActorRef.noSender());
     }
 
-    /** Takes the next step if the region was dropped; fails if an answer does not come. One that has no coordinator yet tells of no nodes. */
+    /** Takes the next step if the region may be dropped; fails if an answer does not come. One that has no coordinator yet tells of no nodes. */
     CompletionStage<Void> renewIfDropped() {
         return Patterns.ask(region, ShardRegion.getCurrentRegionsInstance(), ANSWER_TIMEOUT)
                 .thenApply(answer -> ((ShardRegion.CurrentRegions) answer).getRegions())
-                .thenCompose(known -> known.isEmpty() || known.contains(system.address())
+                .thenCompose(known -> known.isEmpty()
                         ? CompletableFuture.completedFuture(null)
                         : Patterns.ask(region, ShardRegion.getRegionStatsInstance(), ANSWER_TIMEOUT)
-                                .thenAccept(own -> renew((ShardRegionStats) own, known)));
+                                .thenAccept(own -> renew((ShardRegionStats) own, known.contains(system.address()))));
     }
 
-    /** The slots that it had been given go first: the coordinator would never move them, and might put a sibling beside them. */
-    private void renew(ShardRegionStats own, Set<Address> known) {
-        if (own.getStats().isEmpty() && own.getFailed().isEmpty()) {
-            LOG.warn("The coordinator of {} has dropped this node, which registers again", entityType);
-            known.forEach(this::registerAt); // it is on one of them
-        } else {
-            LOG.warn(
-                    "The coordinator of {} has dropped this node, which stops its replicas of that stripe", entityType);
-            Stream.concat(own.getStats().keySet().stream(), own.getFailed().stream())
-                    .forEach(this::handOff);
+    /**
+     * The slots that it had been given go first: the coordinator would never move them, and might put a sibling beside them. Without any it
+     * registers in each case, as its address may be known by its earlier run alone.
+     */
+    private void renew(ShardRegionStats own, boolean isAddressKnown) {
+        List<String> slots = Stream.concat(own.getStats().keySet().stream(), own.getFailed().stream())
+                .toList();
+        if (!isAddressKnown) {
+            String step = slots.isEmpty() ? "registers again" : "stops its replicas of that stripe";
+            LOG.warn("The coordinator of {} has dropped this node, which {}", entityType, step);
+            slots.forEach(this::handOff);
+        }
+        if (slots.isEmpty()) {
+            StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+                    .min(Member.ageOrdering())
+                    .ifPresent(this::registerAt);
         }
     }
 
-    private void registerAt(Address node) {
+    private void registerAt(Member oldest) {
         system.classicSystem()
-                .actorSelection(node + StuckMoves.coordinator(entityType))
+                .actorSelection(oldest.address() + StuckMoves.coordinator(entityType))
                 .tell(new ShardCoordinator$Internal$Register(region), region);
     }
 

@@ -19,7 +19,9 @@ import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
@@ -46,7 +48,9 @@ class RegistrationTest {
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
             pekko.cluster { jmx.enabled = off, gossip-interval = 100ms, leader-actions-interval = 100ms }
             pekko.cluster { retry-unsuccessful-join-after = 500ms, allow-weakly-up-members = off }
-            pekko.cluster.sharding { retry-interval = 100ms, rebalance-interval = 200ms }
+            pekko.cluster.sharding { retry-interval = 100ms, rebalance-interval = 1s }
+            pekko.cluster { periodic-tasks-initial-delay = 100ms, unreachable-nodes-reaper-interval = 100ms }
+            pekko.cluster.failure-detector { heartbeat-interval = 100ms, acceptable-heartbeat-pause = 1s }
             pekko.coordinated-shutdown.run-by-actor-system-terminate = off
             """;
 
@@ -74,6 +78,10 @@ class RegistrationTest {
 
         ActorRef region() {
             return ClusterSharding.get(kit.system()).shardRegion(STRIPE);
+        }
+
+        ActorRef regionAt(Member other) {
+            return other.find(region().path().toStringWithAddress(address()));
         }
 
         ActorRef find(String path) {
@@ -157,16 +165,31 @@ class RegistrationTest {
         earlier.kit.shutdownTestKit();
         first.remove(earlier);
         first.awaitKnown(first);
+
+        assertIsGivenASlotThoughTakenFor(earlier);
+    }
+
+    /** Its address is known then, but not its region. */
+    @Test
+    void soItIsWhereTheCoordinatorHasMissedTheEndOfThatRun() {
+        assertIsGivenASlotThoughTakenFor(endedUnknownTo(StuckMoves.coordinator(STRIPE)));
+    }
+
+    private void assertIsGivenASlotThoughTakenFor(Member earlier) {
         ActorRef watcher = first.find("/system/remote-watcher");
         first.cluster.unsubscribe(watcher); // as if it were the last to be told
 
         Member again = new Member(earlier.address().getPort().orElseThrow());
-        again.awaitKnown(first);
+        await().atMost(PATIENCE).until(() -> !again.known().isEmpty());
+        // Whoever watches it is told that it has ended, and the coordinator began before.
+        TestProbe<Object> later = first.kit.createTestProbe();
+        later.expectTerminated(Adapter.toTyped(again.regionAt(first)), PATIENCE);
         first.cluster.subscribe(watcher, ClusterEvent.MemberEvent.class, ClusterEvent.MemberTombstonesChanged.class);
 
-        again.renewUntil(() -> again.known().contains(again.address()));
-        again.regions.start(SLOT);
-        await().atMost(PATIENCE).until(() -> replicas.equals(List.of("started")));
+        again.renewUntil(() -> {
+            first.regions.start(SLOT);
+            return replicas.equals(List.of("started"));
+        });
     }
 
     @Test
@@ -180,14 +203,17 @@ class RegistrationTest {
     }
 
     /** As one that began to watch just behind the news of that address, which the remote watcher takes for told. */
-    private void assertStartsAgainThoughMissedBy(String watcher) {
+    private Member endedUnknownTo(String watcher) {
         Member earlier = withReplica();
         AddressTerminatedTopic.get(first.kit.system().classicSystem()).unsubscribe(first.find(watcher));
         earlier.kill();
         first.remove(earlier);
         replicas.clear();
+        return earlier;
+    }
 
-        new Member(earlier.address().getPort().orElseThrow());
+    private void assertStartsAgainThoughMissedBy(String watcher) {
+        new Member(endedUnknownTo(watcher).address().getPort().orElseThrow());
 
         await().atMost(PATIENCE).until(() -> {
             first.regions.start(SLOT);
@@ -198,9 +224,8 @@ class RegistrationTest {
     @Test
     void shouldStopItsReplicasBeforeItRegistersAgain() {
         Member second = withReplica();
-        ActorRef region = first.find(second.region().path().toStringWithAddress(second.address()));
         first.find(StuckMoves.coordinator(STRIPE))
-                .tell(new ShardCoordinator$Internal$RegionStopped(region), ActorRef.noSender());
+                .tell(new ShardCoordinator$Internal$RegionStopped(second.regionAt(first)), ActorRef.noSender());
         second.awaitKnown(first);
 
         second.renewUntil(() -> second.known().contains(second.address()));
