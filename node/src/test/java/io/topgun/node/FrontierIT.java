@@ -2,9 +2,13 @@ package io.topgun.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.CborItems;
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Partitions;
@@ -32,6 +36,7 @@ class FrontierIT {
     private static final String SETTINGS =
             "topgun.replica { tombstone-retention = 2s, frontier-every = 100ms, snapshot-every-events = 2 }";
     private static final byte[] ONE = {1};
+    private static final byte[] UNDEFINED = {CborItems.UNDEFINED};
 
     @TempDir
     private Path dir;
@@ -120,6 +125,40 @@ class FrontierIT {
                 assertEquals(List.of(ErrorCode.STALE), write(peer, "k", OrCell.add(stamp(now - 9_000), ONE)));
             }
         }
+    }
+
+    /** Sent as they are, both might overtake the chunk with their entry, and be pruned before it is merged. */
+    @Test
+    @Tag("slow")
+    void shouldHaveSubscribersReadAgainWhatComesFromBeforeTheFrontier() throws Exception {
+        int partition = Partitions.of("k");
+        long now = System.currentTimeMillis();
+        String[] names = {"f"};
+        Cell object = FieldsCell.set(stamp(now - 9_000), Life.FOREVER, names, ONE);
+        Cell update = FieldsCell.update(stamp(now - 8_000), names, new byte[] {2});
+        try (NodeProcess node = NodeProcess.start(dir.resolve("data"), SETTINGS);
+                RawPeer writer = RawPeer.greeted(node.port(), "w");
+                RawPeer reader = RawPeer.greeted(node.port(), "reader")) {
+            reader.send(new Message.Subscribe(1, List.of("m"), Map.of()));
+            assertEquals(List.of(), write(writer, "k", object));
+            assertEquals(
+                    List.of(),
+                    write(writer, "k", FieldsCell.update(stamp(now - 8_500), new String[] {"g"}, UNDEFINED)));
+            assertEquals(List.of(), write(writer, elsewhere(partition), ValueCell.set(stamp(now), ONE, Life.FOREVER)));
+            frontierPast(reader, partition, now - 7_000);
+
+            assertEquals(List.of(), write(writer, "k", update));
+            Message.Delta told = assertInstanceOf(Message.Delta.class, behindFrontiers(reader));
+            assertEquals(Kinds.merge(object, update), told.entries().getFirst().cell());
+
+            assertEquals(List.of(), write(writer, "k", FieldsCell.update(stamp(now - 7_000), names, UNDEFINED)));
+            assertInstanceOf(Message.Digest.class, behindFrontiers(reader));
+        }
+    }
+
+    private Message behindFrontiers(RawPeer peer) throws IOException {
+        Message message = next(peer);
+        return message instanceof Message.Frontier ? behindFrontiers(peer) : message;
     }
 
     private static void check(NodeProcess node, int partition, long seq, long leastMs, boolean isDigest)

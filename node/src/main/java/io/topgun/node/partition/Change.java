@@ -42,7 +42,7 @@ public sealed interface Change {
     @SuppressWarnings("ArrayRecordComponent") // shared bytes, never changed and never compared
     record Merged(int partition, long seq, Set<String> maps, List<Entry> entries, byte[] block) implements Change {}
 
-    /** Too much changed in these selections to be told unasked: their readers read it again, at their own pace. */
+    /** What changed in these maps or selections is too much or too late to be told unasked: their readers read it again, at their own pace. */
     record Omitted(int partition, long seq, Set<String> maps) implements Change {}
 
     /** The partition, with all its maps, was pruned at the frontier. */

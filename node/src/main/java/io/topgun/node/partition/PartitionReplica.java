@@ -287,7 +287,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         publishedSeq = state.seq();
         presence.reached(state);
         ports.clock().observe(state.newestMs());
-        selected.changes(partition, state.seq(), unpublished).forEach(ports.publish());
+        selected.changes(partition, state, unpublished).forEach(ports.publish());
         replicator.changed(unpublished, state);
         unpublished = List.of();
     }

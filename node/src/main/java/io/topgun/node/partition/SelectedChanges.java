@@ -53,8 +53,9 @@ final class SelectedChanges {
          * It comes in front of the event's own change and with the number before that, since who is told of both has all up to that number
          * only once both are there.
          */
-        Change before(int partition, long seq) {
-            return roomBytes < 0
+        Change before(int partition, long seq, long frontierMs) {
+            // Of what has left, readers forget all that the frontier has passed, though that is no removal.
+            return roomBytes < 0 || entries.stream().anyMatch(one -> one.cell().newestMs() <= frontierMs)
                     ? new Change.Omitted(partition, seq - 1, names)
                     : new Change.Merged(partition, seq - 1, names, entries, BlockCodec.toBytes(entries));
         }
@@ -95,20 +96,39 @@ final class SelectedChanges {
     /**
      * What events of a partition tell the subscribers, once.
      *
-     * @param upTo number of the last one
+     * @param state behind the last one
      */
-    List<Change> changes(int partition, long upTo, List<Event> events) {
+    List<Change> changes(int partition, PartitionState state, List<Event> events) {
         List<Change> changes = new ArrayList<>(events.size());
-        long seq = upTo - events.size();
+        long seq = state.seq() - events.size();
         for (Event event : events) {
             seq++;
+            Change own = Change.of(partition, seq, event);
+            boolean isLate = isLate(own, state.frontierMs());
             Told told = untold.isEmpty() ? null : untold.remove(seq);
             if (told != null) {
-                changes.add(told.before(partition, seq));
+                if (isLate) {
+                    told.readAgain();
+                }
+                changes.add(told.before(partition, seq, state.frontierMs()));
             }
-            changes.add(Change.of(partition, seq, event));
+            changes.add(isLate ? new Change.Omitted(partition, seq, own.maps()) : own);
         }
         untold.clear(); // of events that the journal has not kept
         return changes;
+    }
+
+    /**
+     * Whether the frontier would take some of a change by itself. A DELTA may overtake the chunk that has its entry, and a reader prunes before
+     * it merges that; what is read again comes behind the chunk.
+     */
+    @SuppressWarnings("ReferenceEquality") // pruning gives the same instance where nothing goes
+    private static boolean isLate(Change change, long frontierMs) {
+        for (Entry entry : change.entries()) {
+            if (entry.cell().pruned(frontierMs).orElse(null) != entry.cell()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -4,6 +4,7 @@ import static io.topgun.node.partition.Histories.removed;
 import static io.topgun.node.partition.Histories.value;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
@@ -347,7 +348,7 @@ class JournalFailureTest {
         assertEquals(List.of(ErrorCode.NOT_PERSISTED), write("k", removed(6)));
         assertEquals(Set.of("l"), keys(read().entries()));
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), publishedSeqs());
-        assertEquals(Set.of("k"), keys(published.getLast()));
+        assertInstanceOf(Change.Omitted.class, published.getLast());
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
@@ -29,6 +30,8 @@ import net.jqwik.api.Tuple;
 class SelectionsLawsTest {
     private static final Selection ONE = Selection.of("a?{\"f\":1}").orElseThrow();
     private static final Selection BOTH = Selection.of("a?{\"f\":1,\"g\":2}").orElseThrow();
+    private static final Cell OLD =
+            FieldsCell.set(Stamp.of(1, 0, "w"), Life.FOREVER, new String[] {"f", "g"}, new byte[] {1, 1});
 
     /** A replica, and who reads it. */
     private static final class Readers {
@@ -40,7 +43,7 @@ class SelectionsLawsTest {
         void happens(Histories.Step step) {
             Histories.event(state, step).ifPresent(event -> {
                 changes.apply(state, event);
-                for (Change change : changes.changes(0, state.seq(), List.of(event))) {
+                for (Change change : changes.changes(0, state, List.of(event))) {
                     clients.forEach(client -> client.on(change));
                 }
             });
@@ -181,6 +184,37 @@ class SelectionsLawsTest {
                 new Moment(Optional.empty(), 0),
                 writing(FieldsCell.set(stamp, Life.FOREVER, names, new byte[] {1})),
                 writing(FieldsCell.update(stamp, names, new byte[] {2}))));
+    }
+
+    /** As a DELTA it might overtake the chunk with its entry, and be pruned at the frontier of that. */
+    @Example
+    void anUpdateFromBeforeTheFrontierIsReadAgain() {
+        for (String field : List.of("f", "g")) {
+            assertEquals(Set.of("a", ONE.name()), readAgainBehind(update(field, 2)));
+            assertEquals(Set.of(), readAgainBehind(update(field, 4)));
+        }
+    }
+
+    @Example
+    void soIsAnEntryThatLeavesByAnOldFieldOfASiblingsObject() {
+        Cell whole = Kinds.merge(Kinds.merge(OLD, update("f", 2)), update("g", 4));
+        assertEquals(Set.of(ONE.name()), readAgainBehind(whole));
+    }
+
+    private static Cell update(String field, long ms) {
+        return FieldsCell.update(Stamp.of(ms, 0, "w"), new String[] {field}, new byte[] {2});
+    }
+
+    /** The names whose readers are not told of a change to {@link #OLD}, with the frontier at 3. */
+    private static Set<String> readAgainBehind(Cell change) {
+        Readers readers = new Readers();
+        readers.selections.add(List.of(ONE.name()));
+        readers.state.apply(Histories.merged("a", "k1", OLD)).apply(new Event.FrontierAdvanced(3));
+        Event event = Histories.merged("a", "k1", change);
+        return readers.changes.changes(0, readers.changes.apply(readers.state, event), List.of(event)).stream()
+                .filter(Change.Omitted.class::isInstance)
+                .flatMap(omitted -> omitted.maps().stream())
+                .collect(Collectors.toSet());
     }
 
     private static Moment writing(Cell delta) {
