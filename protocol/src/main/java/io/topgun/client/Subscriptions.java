@@ -127,6 +127,8 @@ final class Subscriptions {
             Slice slice = slices.get(partition);
             if (slice.position().isPresent() || slice.size() > 0) {
                 positions.put(partition, slice.position().orElse(NOWHERE));
+            } else {
+                slice.forgetLive(); // nor would it hear of the fields that were removed from entries which had left
             }
         }
         return new Message.Subscribe(subscription.subId, List.of(subscription.replica.name()), positions);

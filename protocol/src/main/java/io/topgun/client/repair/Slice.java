@@ -240,8 +240,8 @@ public final class Slice {
         repairing = false;
     }
 
-    /** Forgets what came live of a store that is no longer read. */
-    void forgetLive() {
+    /** Forgets what came live of a store that is no longer read, or is read from the start. */
+    public void forgetLive() {
         since.clear();
         departed.ifPresent(Departed::clear);
     }
