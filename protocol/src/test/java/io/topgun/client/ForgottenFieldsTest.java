@@ -73,4 +73,18 @@ class ForgottenFieldsTest {
         subscriptions.on(new Message.Snapshot(0, PARTITION, 0, 9, false, entries(BACK), FRONTIER_MS));
         assertEquals(Optional.of(BACK), replica.visible(KEY));
     }
+
+    /** Nothing has changed since the release, so nothing tells the frontier again. */
+    @Test
+    void shouldNotShowItByAHandleThatWasReleasedAndIsLiveAgain() {
+        subscriptions.on(new Message.Snapshot(0, PARTITION, 0, 1, false, entries(ENTRY), FRONTIER_MS));
+        subscriptions.remove(replica);
+        Replica resumed = open();
+        resumed.resume(replica);
+        subscriptions.add(resumed);
+        subscriptions.on(new Message.Synced(1));
+        tell(2, FAREWELL);
+        tell(4, BACK);
+        assertEquals(Optional.of(BACK), resumed.visible(KEY));
+    }
 }

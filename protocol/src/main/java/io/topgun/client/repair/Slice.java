@@ -105,6 +105,7 @@ public final class Slice {
     public void resume(Slice before) {
         before.forEach(this::put);
         position = before.position;
+        prunedMs = before.prunedMs;
     }
 
     /** Its position is an earlier one, or none, until live changes move it on. */
