@@ -282,7 +282,7 @@ final class Replica {
     /** The server has a delta: from now on its cell is one of the confirmed, but for a selection, which has only what was sent to it. */
     void confirm(String key, Delta delta) {
         if (!isSelection()) {
-            slice(Partitions.of(key)).merge(key, delta.cell());
+            slice(Partitions.of(key)).confirm(key, delta.cell());
         }
         Optional<Cell> before = cell(key);
         if (lift(key, delta)) {

@@ -87,4 +87,16 @@ class ForgottenRemovalsTest {
         subscriptions.on(node.write(KEY, ValueCell.set(Stamp.of(40, 0, "w"), new byte[] {1}, Life.FOREVER)));
         assertEquals(Optional.empty(), replica.visible(KEY));
     }
+
+    /** The acknowledgement waits for another replica, the digest that stands for the removal does not. */
+    @Test
+    void shouldShowALaterObjectWhenAnOwnLateRemovalIsAcknowledgedBehindItsDigest() {
+        node.advanceFrontier(FRONTIER_MS);
+        Replica.Delta own = () -> REMOVAL;
+        replica.lay(KEY, own);
+        subscriptions.on(node.digest(0, Prefixes.WIDTH_MAX));
+        replica.confirm(KEY, own);
+        subscriptions.on(node.write(KEY, OBJECT));
+        assertEquals(Optional.of(OBJECT), replica.visible(KEY));
+    }
 }

@@ -136,6 +136,14 @@ public final class Slice {
         }
     }
 
+    /** Merges an own write that the server has taken. Of one that came late it may have forgotten some at once, and told so already. */
+    public void confirm(String key, Cell cell) {
+        merge(key, cell);
+        if (cell.newestMs() <= prunedMs) {
+            pruneAgain();
+        }
+    }
+
     /** What a key holds with own writes, where others may have had the last word. */
     public Cell behind(String key, Cell cell) {
         return departed.map(left -> left.behind(key, cell)).orElse(cell);
