@@ -218,28 +218,6 @@ describe('the frontier of a partition', () => {
     expect([counters.get(KEY), counters.size, told]).toEqual([2, 1, []]);
   });
 
-  it('still holds behind a new connection, on which nothing is sent of the partition', () => {
-    const map = 'cards?{"list":"todo"}';
-    const at = (ms: number) => ({ ms, counter: 0, writer: 'w' });
-    const card = (fields: object) => setDelta(fields, at(1), FOREVER, DEFAULT_LIMITS);
-    const move = (ms: number, list: string) => updateDelta({ list }, at(ms), DEFAULT_LIMITS);
-    const tell = (seq: number, cell: Cell) => {
-      const block = blockOf([{ map, key: KEY, cell }]);
-      subscriptions.handle({ type: 'DELTA', partition: PARTITION, ref: 0, seq, block });
-    };
-    const todo = subscribe(map);
-    subscriptions.handle(
-      snapshot(1, { map, key: KEY, cell: card({ list: 'todo', text: 'milk' }) }),
-    );
-    tell(8, move(4, 'done'));
-    subscriptions.handle(frontier(3)); // it has taken a removal of the text
-    subscriptions.goOffline();
-    goLive();
-    subscriptions.handle({ type: 'SYNCED', subId: 1 });
-    tell(10, join(card({ list: 'todo' }), move(5, 'todo')));
-    expect(todo.get(KEY)).toEqual({ list: 'todo' });
-  });
-
   it('leaves what is not confirmed', () => {
     const one = subscribe('one');
     subscriptions.handle(snapshot(1, { map: 'one', key: KEY, cell: value(3, undefined) }));
@@ -248,5 +226,43 @@ describe('the frontier of a partition', () => {
     subscriptions.handle(frontier(3));
     // The server will say what becomes of it.
     expect([one.get(KEY), one.size]).toEqual([7, 1]);
+  });
+});
+
+describe('a field that was removed and forgotten while its entry was out of a selection', () => {
+  const map = 'cards?{"list":"todo"}';
+  const at = (ms: number) => ({ ms, counter: 0, writer: 'w' });
+  const card = (fields: object) => setDelta(fields, at(1), FOREVER, DEFAULT_LIMITS);
+  const move = (ms: number, list: string) => updateDelta({ list }, at(ms), DEFAULT_LIMITS);
+  const back = join(card({ list: 'todo' }), move(5, 'todo'));
+
+  function tell(seq: number, cell: Cell): void {
+    const block = blockOf([{ map, key: KEY, cell }]);
+    subscriptions.handle({ type: 'DELTA', partition: PARTITION, ref: 0, seq, block });
+  }
+
+  it('does not come back with a change that overtakes the news of the frontier', () => {
+    const todo = subscribe(map);
+    const cell = card({ list: 'todo', text: 'milk' });
+    subscriptions.handle(snapshot(1, { map, key: KEY, cell }));
+    tell(8, move(4, 'done'));
+    subscriptions.goOffline();
+    goLive();
+    tell(11, back);
+    subscriptions.handle(snapshot(1, { map, key: KEY, cell: back }, 3));
+    expect(todo.get(KEY)).toEqual({ list: 'todo' });
+  });
+
+  it('nor behind a new connection on which nothing is sent of the partition', () => {
+    const todo = subscribe(map);
+    const cell = card({ list: 'todo', text: 'milk' });
+    subscriptions.handle(snapshot(1, { map, key: KEY, cell }));
+    tell(8, move(4, 'done'));
+    subscriptions.handle(frontier(3));
+    subscriptions.goOffline();
+    goLive();
+    subscriptions.handle({ type: 'SYNCED', subId: 1 });
+    tell(10, back);
+    expect(todo.get(KEY)).toEqual({ list: 'todo' });
   });
 });

@@ -54,6 +54,11 @@ export class Part {
     return pruneFields({ ...departed, base: null }, frontierMs) ?? undefined;
   }
 
+  /** Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known. */
+  onLive(key: string, cell: Cell): void {
+    if (this.#departed.has(key) && this.has(cell)) this.#departed.delete(key);
+  }
+
   /** What is known of an entry, if nothing of it is missing. */
   whole(cells: CellTable, key: string): Cell | undefined {
     const departed = this.#departed.get(key);

@@ -204,6 +204,9 @@ export class Subscriptions {
 
   #onDelta({ partition, ref, seq, block }: Delta): void {
     const position = this.#position(ref, seq);
+    for (const { map, key, cell } of block.entries) {
+      this.#byMap.get(map)?.replica.part?.onLive(key, cell);
+    }
     this.#merge(partition, block, position);
     this.#moveTo(partition, position);
   }
@@ -243,9 +246,9 @@ export class Subscriptions {
     const { replica, repairs } = subscription;
     // What nothing was sent of is as it was left, and its store as it is now.
     for (const { storeId, incarnation } of this.#stores.values()) {
-      replica.slices.forEach(({ position, isCaughtUp, prunedMs }, partition) => {
+      replica.slices.forEach(({ position, isCaughtUp }, partition) => {
         if (isCaughtUp || position?.storeId !== storeId || repairs.has(partition)) return;
-        this.#reach(subscription, partition, { storeId, incarnation, seq: position.seq }, prunedMs);
+        this.#reach(subscription, partition, { storeId, incarnation, seq: position.seq });
       });
     }
     settle(subscription);

@@ -127,8 +127,6 @@ final class Subscriptions {
             Slice slice = slices.get(partition);
             if (slice.position().isPresent() || slice.size() > 0) {
                 positions.put(partition, slice.position().orElse(NOWHERE));
-            } else {
-                slice.forgetLive(); // nor would it hear of the fields that were removed from entries which had left
             }
         }
         return new Message.Subscribe(subscription.subId, List.of(subscription.replica.name()), positions);
@@ -211,6 +209,12 @@ final class Subscriptions {
         Position last = deferred.get(partition);
         if (last != null && !isBefore(last, position) && !last.equals(position)) {
             moveTo(partition, last); // this one came late, or is of another store
+        }
+        for (Entry entry : delta.entries()) {
+            Subscription subscription = byMap.get(entry.map());
+            if (subscription != null) {
+                subscription.replica.slice(partition).onLive(entry.key(), entry.cell());
+            }
         }
         merge(partition, delta.entries(), position);
         deferred.put(partition, position); // not before: if that fails, the next connection has to ask for it again

@@ -31,6 +31,10 @@ final class Departed {
         this.selection = selection;
     }
 
+    boolean has(String key) {
+        return entries.containsKey(key);
+    }
+
     boolean isSelected(Cell cell) {
         return selection.has(cell);
     }

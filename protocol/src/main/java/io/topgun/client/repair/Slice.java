@@ -105,7 +105,6 @@ public final class Slice {
     public void resume(Slice before) {
         before.forEach(this::put);
         position = before.position;
-        prunedMs = before.prunedMs;
     }
 
     /** Its position is an earlier one, or none, until live changes move it on. */
@@ -134,6 +133,11 @@ public final class Slice {
         if (merged != held.cell) {
             put(key, merged, Optional.of(cell));
         }
+    }
+
+    /** Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known. */
+    public void onLive(String key, Cell cell) {
+        departed.filter(left -> left.has(key) && left.isSelected(cell)).ifPresent(left -> left.remove(key));
     }
 
     /** Merges an own write that the server has taken. Of one that came late it may have forgotten some at once, and told so already. */
@@ -249,8 +253,8 @@ public final class Slice {
         repairing = false;
     }
 
-    /** Forgets what came live of a store that is no longer read, or is read from the start. */
-    public void forgetLive() {
+    /** Forgets what came live of a store that is no longer read. */
+    void forgetLive() {
         since.clear();
         departed.ifPresent(Departed::clear);
     }
