@@ -253,6 +253,16 @@ describe('a field that was removed and forgotten while its entry was out of a se
     expect(todo.get(KEY)).toEqual({ list: 'todo' });
   });
 
+  it('nor with a chunk that its removal and then the whole entry have overtaken', () => {
+    const todo = subscribe(map);
+    tell(8, updateDelta({ text: undefined }, at(2), DEFAULT_LIMITS));
+    subscriptions.handle(frontier(3));
+    tell(10, back);
+    const cell = card({ list: 'todo', text: 'milk' });
+    subscriptions.handle(snapshot(1, { map, key: KEY, cell }));
+    expect(todo.get(KEY)).toEqual({ list: 'todo' });
+  });
+
   it('nor behind a new connection on which nothing is sent of the partition', () => {
     const todo = subscribe(map);
     const cell = card({ list: 'todo', text: 'milk' });

@@ -1,6 +1,6 @@
 import type { Cell } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
-import { pruneFields } from './fields-cell.ts';
+import { type FieldsCell, pruneFields } from './fields-cell.ts';
 import { join, overlay } from './join.ts';
 import { partitionOf } from './partition.ts';
 import { mayBeForgotten } from './receding.ts';
@@ -54,9 +54,13 @@ export class Part {
     return pruneFields({ ...departed, base: null }, frontierMs) ?? undefined;
   }
 
-  /** Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known. */
+  /**
+   * Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known.
+   * What has no base has not left, but overtaken its chunk, and is still needed for that.
+   */
   onLive(key: string, cell: Cell): void {
-    if (this.#departed.has(key) && this.has(cell)) this.#departed.delete(key);
+    const departed = this.departed(key) as Partial<FieldsCell> | undefined;
+    if (departed?.base !== null && this.has(cell)) this.#departed.delete(key);
   }
 
   /** What is known of an entry, if nothing of it is missing. */

@@ -31,10 +31,6 @@ final class Departed {
         this.selection = selection;
     }
 
-    boolean has(String key) {
-        return entries.containsKey(key);
-    }
-
     boolean isSelected(Cell cell) {
         return selection.has(cell);
     }
@@ -48,6 +44,18 @@ final class Departed {
                 .flatMap(left -> isSelected(cell) ? after(frontierMs, left.cell) : Optional.of(left.cell))
                 .map(known -> Kinds.merge(known, cell))
                 .orElse(cell);
+    }
+
+    /**
+     * Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known.
+     * What has no base has not left, but overtaken its chunk, and is still needed for that.
+     */
+    void onLive(String key, Cell cell) {
+        Left left = entries.get(key);
+        boolean hasLeft = left != null && !(left.cell instanceof FieldsCell object && !object.hasBase());
+        if (hasLeft && isSelected(cell)) {
+            entries.remove(key);
+        }
     }
 
     /** What would be left of an object that was deleted at the frontier. */

@@ -135,9 +135,9 @@ public final class Slice {
         }
     }
 
-    /** Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known. */
+    /** To be called before a cell of a DELTA is merged. */
     public void onLive(String key, Cell cell) {
-        departed.filter(left -> left.has(key) && left.isSelected(cell)).ifPresent(left -> left.remove(key));
+        departed.ifPresent(left -> left.onLive(key, cell));
     }
 
     /** Merges an own write that the server has taken. Of one that came late it may have forgotten some at once, and told so already. */
