@@ -359,6 +359,8 @@ export class TopGunClient implements Client {
   readonly #onLeaving = (): void => {
     this.#onHidden();
     this.outbox.subscribe(this.#onHidden);
+    // Chromium hands over the lock of a page that it keeps at once, but not while it ends that page for a message.
+    this.#otherTabs.close();
   };
   /** A page that was kept for the Back button has given up its leases. Others may have its writes by then, and what they told it is lost. */
   readonly #onShown = (event: Event): void => {

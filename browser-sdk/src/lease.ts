@@ -6,7 +6,7 @@
  * Takes a lease until what it gives is called; gives `undefined` if somebody holds it.
  */
 export async function takeLease(name: string): Promise<(() => void) | undefined> {
-  // Twice: a page may get a lock while it goes. Chromium ends one that it keeps with a lock that is asked for, but refuses that request.
+  // Twice: a page may get a lock while it goes, which is refused while the browser is ending that page.
   if (globalThis.navigator?.locks) return (await takeLock(name)) ?? takeLock(name);
   const storage = globalThis.window?.localStorage;
   return storage ? takeByHeartbeats(storage, name) : takeInProcess(name);

@@ -37,17 +37,20 @@ describe.runIf(IS_CHROMIUM)('a page that is kept for the Back button', () => {
     await peer.stop();
   });
 
-  /** Makes the page's client, offline, and gives what it has counted once that is loaded. Then it counts one more. */
-  function visit(): Promise<number> {
-    return page.evaluate(async (url) => {
-      fixture.client = new fixture.TopGunClient({ url });
-      fixture.client.connection.pause();
-      const visits = fixture.client.getCounters('visits');
-      await visits.loaded;
-      const found = visits.get('home');
-      await visits.add('home').local;
-      return found;
-    }, peer.url);
+  /** Makes the page's client, offline, and gives what it has counted once that is loaded. Then it counts on. */
+  function visit(by = 1): Promise<number> {
+    return page.evaluate(
+      async ({ url, by }) => {
+        fixture.client = new fixture.TopGunClient({ url });
+        fixture.client.connection.pause();
+        const visits = fixture.client.getCounters('visits');
+        await visits.loaded;
+        const found = visits.get('home');
+        if (by > 0) await visits.add('home', by).local;
+        return found;
+      },
+      { url: peer.url, by },
+    );
   }
 
   async function leaveFor(path: string): Promise<void> {
@@ -69,17 +72,26 @@ describe.runIf(IS_CHROMIUM)('a page that is kept for the Back button', () => {
     }
   });
 
-  it('leaves them though it holds a lock, as one that it got while it went', async () => {
-    await page.addInitScript(() =>
-      addEventListener('pagehide', (event) => {
-        sessionStorage.setItem('kept', `${event.persisted}`);
-        event.stopImmediatePropagation();
-      }),
-    );
-    await page.reload();
-    for (let visits = 0; visits < 10; visits++) {
-      expect(await visit()).toBe(visits);
-      await leaveFor(`/${visits}`);
+  it.each([
+    ['next', false],
+    ['behind one of another site', true],
+  ])('leaves them though it holds their lock, to the page that comes %s', async (_, isAway) => {
+    await visit();
+    // As when it is granted while the page goes.
+    await page.addInitScript(() => {
+      const request = navigator.locks.request.bind(navigator.locks);
+      Object.assign(navigator.locks, {
+        request: (name: string, options: LockOptions, granted: LockGrantedCallback<unknown>) =>
+          request(name, options, (lock) => {
+            granted(lock);
+            return lock && new Promise(() => {});
+          }),
+      });
+    });
+    for (let visits = 0; visits < 5; visits++) {
+      if (isAway) await page.goto(site.url.replace('127.0.0.1', 'localhost'));
+      await (isAway ? page.goto(`${site.url}${visits}`) : leaveFor(`/${visits}`));
+      expect(await visit(0)).toBe(1);
     }
   });
 
