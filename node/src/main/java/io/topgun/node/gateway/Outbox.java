@@ -8,9 +8,9 @@ import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
 import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.Message;
-import io.topgun.protocol.MessageCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * What a connection still has to be sent; drained only when its socket asks.
@@ -33,18 +34,13 @@ import java.util.function.IntSupplier;
  * the socket has drained. So a reader that stops costs a bounded amount and nobody waits for it.
  */
 final class Outbox {
-    /** Messages of its own that may wait before those who add in bulk hold back; each is a chunk of at most {@code chunkBytes}. */
-    private static final int OWN_MESSAGES_MAX = 16;
-
-    static final int GATHERED_SNAPSHOTS_MAX = 12;
-    private static final int GATHERED_ENTRIES_MAX = 256;
     /** Of a cell that takes as long to send as to find out whether a later one replaces it. */
     static final int LARGE_CELL_BYTES = 400;
 
     private final IntSupplier frameBytes;
     private final int deltaBytesMax;
     private final Runnable onOverflow;
-    private ArrayDeque<Waiting> messages = new ArrayDeque<>();
+    private final WaitingMessages messages = new WaitingMessages();
     /** Changes wait either here, or split up in {@link #deltas}. */
     private ArrayDeque<SharedFrame> whole = new ArrayDeque<>(1);
 
@@ -53,21 +49,16 @@ final class Outbox {
     private final Map<Integer, Cursor> behind = new LinkedHashMap<>();
 
     private final Set<Integer> readAgain = new HashSet<>();
+    /** Partitions with changes that came while an answer was awaited, which they would overtake. */
+    private final BitSet early = new BitSet(0);
+
     private long deltaBytes;
     private long deltaCells;
-    private int refusals;
-    private int snapshots;
-    private int snapshotEntries;
-    private int sharedSnapshots;
-    private long sharedBytes;
     private boolean isToMerge;
     /** Changes go behind all messages, and got little of the last frame: so it would be while these are added faster than frames leave. */
     private boolean wereChangesPassedOver;
 
     private boolean closing;
-
-    /** A message that waits, with how much of it is kept for others anyway. */
-    private record Waiting(Message message, int sharedBytes) {}
 
     /**
      * An empty outbox.
@@ -83,42 +74,22 @@ final class Outbox {
     }
 
     void add(Message message) {
-        add(new Waiting(message, 0));
+        messages.add(message, 0);
     }
 
     /** Adds a SNAPSHOT that others are sent too, with cells of so many bytes. */
     void addShared(Message.Snapshot snapshot, int bytes) {
-        add(new Waiting(snapshot, bytes));
-        sharedSnapshots++;
-        sharedBytes += bytes;
+        messages.add(snapshot, bytes);
     }
 
-    private void add(Waiting waiting) {
-        messages.add(waiting);
-        if (waiting.message() instanceof Message.Snapshot snapshot) {
-            snapshots++;
-            snapshotEntries += snapshot.entries().size();
-        } else if (waiting.message() instanceof Message.Ack ack) {
-            refusals += ack.rejections().size();
-        }
-    }
-
-    /** Whether those who add in bulk are to hold back. What is shared is here anyway, so of that there may be a frame. */
+    /** Whether those who add in bulk are to hold back. */
     boolean isFull() {
-        return wereChangesPassedOver
-                || messages.size() - sharedSnapshots >= OWN_MESSAGES_MAX
-                || sharedBytes >= frameBytes.getAsInt();
+        return wereChangesPassedOver || messages.areEnough(frameBytes.getAsInt());
     }
 
     /** Whether there is nothing but a few small SNAPSHOTs, which may wait for others to go in one frame with. */
     boolean mayGather() {
-        return snapshots > 0
-                && messages.size() == snapshots
-                && snapshots < GATHERED_SNAPSHOTS_MAX
-                && snapshotEntries < GATHERED_ENTRIES_MAX
-                && whole.isEmpty()
-                && deltas.isEmpty()
-                && behind.isEmpty();
+        return messages.areFewSnapshots() && whole.isEmpty() && deltas.isEmpty() && behind.isEmpty();
     }
 
     /** Adds changes that the session gets all of. */
@@ -139,6 +110,19 @@ final class Outbox {
     void add(SharedDelta delta) {
         split();
         keep(delta);
+    }
+
+    /** The changes that wait of some partitions go behind the answers that are awaited of these. */
+    void holdBack(BitSet awaited) {
+        split();
+        deltas.keySet().stream().filter(awaited::get).forEach(early::set);
+    }
+
+    /** Those whose answers are here, or given up, may go. */
+    void release(Supplier<BitSet> awaited) {
+        if (!early.isEmpty()) {
+            early.and(awaited.get());
+        }
     }
 
     /** Has the changes that wait merged, with those that come until all are sent. */
@@ -221,7 +205,12 @@ final class Outbox {
     }
 
     private boolean hasChangesToSend() {
-        return !whole.isEmpty() || !readAgain.containsAll(deltas.keySet());
+        return !whole.isEmpty()
+                || (!deltas.isEmpty() && !deltas.keySet().stream().allMatch(this::isHeld));
+    }
+
+    private boolean isHeld(int partition) {
+        return early.get(partition) || readAgain.contains(partition);
     }
 
     /** Lets waiting and future changes go: the connection is closing. */
@@ -239,7 +228,7 @@ final class Outbox {
 
     /** Refused operations that wait to be told; each takes more than it took its sender. */
     int refusals() {
-        return refusals;
+        return messages.refusals();
     }
 
     /**
@@ -272,7 +261,7 @@ final class Outbox {
 
     /** Whether any wait, or were let go, as they are when it closes. */
     boolean owesChanges() {
-        return hasChangesToSend() || isBehind() || closing;
+        return !whole.isEmpty() || !deltas.isEmpty() || isBehind() || closing;
     }
 
     /** The changes that wait have had their share of the link, so it would not help them to read less. */
@@ -284,7 +273,8 @@ final class Outbox {
     Optional<Payload> pollMessages() {
         return messages.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Payload.of(frameOfMessages().toByteArray()));
+                : Optional.of(
+                        Payload.of(messages.takeFrame(frameBytes.getAsInt()).toByteArray()));
     }
 
     /** The next frame: whole messages up to about {@code frameBytes}; empty if there is nothing to send. */
@@ -327,7 +317,10 @@ final class Outbox {
     private Payload frameWithWhole(Set<String> maps) {
         List<byte[]> pieces = new ArrayList<>();
         boolean hasMessages = !messages.isEmpty();
-        pieces.add(hasMessages ? frameOfMessages().toByteArray() : takeWhole().bytes());
+        pieces.add(
+                hasMessages
+                        ? messages.takeFrame(frameBytes.getAsInt()).toByteArray()
+                        : takeWhole().bytes());
         int bytes = pieces.getFirst().length;
         int messageBytes = hasMessages ? bytes : 0;
         while (isWholeNext(maps) && bytes + whole.element().bytes().length <= frameBytes.getAsInt()) {
@@ -339,13 +332,13 @@ final class Outbox {
 
     private Payload frameWithSplit(Set<String> maps) {
         split();
-        CborWriter frame = frameOfMessages();
+        CborWriter frame = messages.takeFrame(frameBytes.getAsInt());
         int messageBytes = frame.size();
         Iterator<Map.Entry<Integer, List<SharedDelta>>> waiting =
                 deltas.entrySet().iterator();
         while (waiting.hasNext() && frame.size() < frameBytes.getAsInt()) {
             Map.Entry<Integer, List<SharedDelta>> partition = waiting.next();
-            if (!readAgain.contains(partition.getKey())) {
+            if (!isHeld(partition.getKey())) {
                 write(partition.getValue(), maps, frame);
                 waiting.remove();
             }
@@ -363,32 +356,5 @@ final class Outbox {
         } else {
             DeltaWriter.writeEach(changes, maps, frame);
         }
-    }
-
-    private CborWriter frameOfMessages() {
-        CborWriter frame = new CborWriter();
-        while (!messages.isEmpty() && frame.size() < frameBytes.getAsInt()) {
-            MessageCodec.encode(next().message(), frame);
-        }
-        return frame;
-    }
-
-    private Waiting next() {
-        Waiting next = messages.remove();
-        if (next.message() instanceof Message.Snapshot snapshot) {
-            snapshots--;
-            snapshotEntries -= snapshot.entries().size();
-        } else if (next.message() instanceof Message.Ack ack) {
-            refusals -= ack.rejections().size();
-        }
-        if (next.sharedBytes() > 0) {
-            sharedSnapshots--;
-            sharedBytes -= next.sharedBytes();
-        }
-        if (messages.isEmpty()) {
-            // It grows for who catches up, and would keep that as long as the connection.
-            messages = new ArrayDeque<>();
-        }
-        return next;
     }
 }

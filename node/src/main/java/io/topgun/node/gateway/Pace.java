@@ -119,7 +119,7 @@ final class Pace {
 
     /** Whether answers are so small that some may wait for each other: those that do are not counted yet. */
     boolean mayGather() {
-        return mayAsk(Outbox.GATHERED_SNAPSHOTS_MAX);
+        return mayAsk(WaitingMessages.GATHERED_SNAPSHOTS_MAX);
     }
 
     long answerBytes() {

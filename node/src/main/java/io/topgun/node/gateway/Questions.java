@@ -236,9 +236,20 @@ final class Questions {
         return true;
     }
 
-    /** Whether a subscription waits for an answer of this partition to catch up. */
-    boolean isBeginning(int partition) {
-        return !isEach(question -> question.partition() != partition || !(question.purpose() instanceof Purpose.Begin));
+    /** Whether an answer of this partition is awaited that the client is to get. */
+    boolean awaits(int partition) {
+        return !isEach(question -> question.partition() != partition || question.purpose() instanceof Purpose.None);
+    }
+
+    /** All such partitions. */
+    BitSet awaited() {
+        BitSet partitions = new BitSet();
+        for (Asked asked : underWay.values()) {
+            if (!(asked.question.purpose() instanceof Purpose.None)) {
+                partitions.set(asked.question.partition());
+            }
+        }
+        return partitions;
     }
 
     /** The question that an answer is to. */

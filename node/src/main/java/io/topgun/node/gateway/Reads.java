@@ -120,6 +120,13 @@ final class Reads {
         readOn();
     }
 
+    /** Changes were added to the outbox. They are not to overtake an answer, as pruning does not commute with merging. */
+    void onChanges() {
+        if (areUnderWay()) {
+            outbox.holdBack(questions.awaited());
+        }
+    }
+
     /** Whether an answer is awaited. */
     boolean areUnderWay() {
         return questions.count() > 0;
@@ -141,18 +148,14 @@ final class Reads {
 
     /** A FETCH for a map of a subscription; false if it is too much. */
     boolean fetch(Message.Fetch fetch) {
-        return add(fetch.partition(), fetch.depth(), fetch.buckets(), Purpose.Fetch.of(fetch, pace, replies));
+        Question question = new Question(fetch.partition(), Purpose.Fetch.of(fetch, pace, replies));
+        return fetches.add(fetch.depth(), fetch.buckets().size(), question);
     }
 
     /** A PICK for a map of a subscription; false if it is too much. */
     boolean pick(Message.Pick pick) {
-        return add(pick.partition(), pick.depth(), pick.buckets(), Purpose.Fetch.of(pick, pace, replies));
-    }
-
-    private boolean add(int partition, int depth, List<?> buckets, Purpose.Fetch fetch) {
-        boolean added = fetches.add(depth, buckets.size(), new Question(partition, fetch));
-        readOn();
-        return added;
+        Question question = new Question(pick.partition(), Purpose.Fetch.of(pick, pace, replies));
+        return fetches.add(pick.depth(), pick.buckets().size(), question);
     }
 
     /** Whether so much waits to be asked that no more should come. */
@@ -252,6 +255,7 @@ final class Reads {
 
     /** Asks where there is room. */
     void readOn() {
+        outbox.release(questions::awaited);
         for (int idle = 0; idle < KINDS && mayRead(); turn = (turn + 1) % KINDS) {
             boolean hasAsked = switch (turn) {
                 case 0 -> readFirstTurn() || readBehind();
@@ -272,17 +276,14 @@ final class Reads {
         return window.mayAsk() && hasRoom();
     }
 
+    /** While too many FETCHes wait the socket is not read, so no answer to a probe would be. */
     private boolean hasRoom() {
-        return !outbox.isFull() && !awaitProbe();
-    }
-
-    /** Whether enough is on its way. While too many FETCHes wait the socket is not read, so no answer to a probe would be. */
-    private boolean awaitProbe() {
-        return !pace.isOpen() && !isFull();
+        return !outbox.isFull() && (pace.isOpen() || isFull());
     }
 
     private boolean readOnBehind() {
-        Optional<Question> rest = questions.takeHeld(held -> held.purpose() instanceof Purpose.Behind);
+        Optional<Question> rest = questions.takeHeld(
+                held -> held.purpose() instanceof Purpose.Behind && !questions.awaits(held.partition()));
         if (rest.isPresent() && rest.get().purpose() instanceof Purpose.Behind behind) {
             askBehind(rest.get().partition(), behind.from(), behind.clientSeq()); // of the maps that there are by now
         }
@@ -290,9 +291,8 @@ final class Reads {
     }
 
     private boolean readBehind() {
-        // Digests would overtake a large chunk, which then brings an entry that has left a selection.
-        Optional<Map.Entry<Integer, Cursor>> gap =
-                outbox.takeBehind(one -> !unannounced.get(one) && questions.isBeginning(one));
+        // It would overtake a large answer, which then brings an entry that has left a selection, or was forgotten.
+        var gap = outbox.takeBehind(one -> !unannounced.get(one) && questions.awaits(one));
         gap.ifPresent(it -> askBehind(it.getKey(), it.getValue(), it.getValue().seq()));
         return gap.isPresent();
     }

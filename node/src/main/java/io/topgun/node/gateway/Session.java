@@ -333,14 +333,15 @@ final class Session {
         Set<String> maps = subscriptions.told();
         if (maps.containsAll(frame.maps()) && frame.isOf(sources)) {
             outbox.add(frame);
-            return;
-        }
-        for (SharedDelta delta : frame.deltas()) {
-            Change change = delta.change();
-            if (delta.isOf(sources) && (change.maps().isEmpty() || change.concerns(maps))) {
-                outbox.add(delta);
+        } else {
+            for (SharedDelta delta : frame.deltas()) {
+                Change change = delta.change();
+                if (delta.isOf(sources) && (change.maps().isEmpty() || change.concerns(maps))) {
+                    outbox.add(delta);
+                }
             }
         }
+        reads.onChanges();
     }
 
     /** The socket takes no more for now. */

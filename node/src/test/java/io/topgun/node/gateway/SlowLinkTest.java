@@ -217,9 +217,9 @@ class SlowLinkTest {
         peer.fillLink();
         IntStream.range(0, 500).forEach(i -> peer.receive(new Message.Fetch(1, "busy", 0, 0, List.of(0))));
 
-        peer.session.onChanges(Changes.frame(Changes.change(0, 1, large("busy"))));
+        peer.session.onChanges(Changes.frame(Changes.change(1, 1, large("busy"))));
 
-        assertEquals(List.of(new Message.Delta(0, 0, 1, List.of(large("busy")))), peer.pollAll());
+        assertEquals(List.of(new Message.Delta(1, 0, 1, List.of(large("busy")))), peer.pollAll());
     }
 
     /** To merge it for each of a crowd would take longer than to send it. */
