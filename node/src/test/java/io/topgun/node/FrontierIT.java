@@ -22,6 +22,7 @@ import io.topgun.protocol.Position;
 import io.topgun.protocol.Rejection;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -148,12 +149,40 @@ class FrontierIT {
             frontierPast(reader, partition, now - 7_000);
 
             assertEquals(List.of(), write(writer, "k", update));
-            Message.Delta told = assertInstanceOf(Message.Delta.class, behindFrontiers(reader));
-            assertEquals(Kinds.merge(object, update), told.entries().getFirst().cell());
+            assertEquals(Kinds.merge(object, update), nextChange(reader));
 
             assertEquals(List.of(), write(writer, "k", FieldsCell.update(stamp(now - 7_000), names, UNDEFINED)));
             assertInstanceOf(Message.Digest.class, behindFrontiers(reader));
         }
+    }
+
+    /** What is read again is all of the entry. */
+    @Test
+    void shouldHaveThemReadAgainWhatTheNextStepOfTheFrontierMayPass() throws Exception {
+        long now = System.currentTimeMillis();
+        long dayMs = Duration.ofDays(1).toMillis();
+        Cell recent = FieldsCell.update(stamp(now - 26 * dayMs), new String[] {"f"}, ONE);
+        Cell old = FieldsCell.update(stamp(now - 28 * dayMs), new String[] {"g"}, ONE);
+        Cell fresh = FieldsCell.update(stamp(now), new String[] {"h"}, ONE);
+        try (NodeProcess node = NodeProcess.start(dir.resolve("data"));
+                RawPeer writer = RawPeer.greeted(node.port(), "w");
+                RawPeer reader = RawPeer.greeted(node.port(), "reader")) {
+            assertEquals(List.of(), write(writer, "k", fresh));
+            reader.send(new Message.Subscribe(1, List.of("m"), Map.of()));
+            while (!(next(reader) instanceof Message.Synced)) {}
+
+            assertEquals(List.of(), write(writer, "k", recent));
+            assertEquals(recent, nextChange(reader));
+            assertEquals(List.of(), write(writer, "k", old));
+            assertEquals(Kinds.merge(fresh, Kinds.merge(recent, old)), nextChange(reader));
+        }
+    }
+
+    private Cell nextChange(RawPeer reader) throws IOException {
+        return assertInstanceOf(Message.Delta.class, behindFrontiers(reader))
+                .entries()
+                .getFirst()
+                .cell();
     }
 
     private Message behindFrontiers(RawPeer peer) throws IOException {

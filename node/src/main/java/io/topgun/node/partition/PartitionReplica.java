@@ -287,7 +287,8 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         publishedSeq = state.seq();
         presence.reached(state);
         ports.clock().observe(state.newestMs());
-        selected.changes(partition, state, unpublished).forEach(ports.publish());
+        long oldMs = settings.oldMs(ports.clock().nowMs());
+        selected.changes(partition, state, unpublished, oldMs).forEach(ports.publish());
         replicator.changed(unpublished, state);
         unpublished = List.of();
     }

@@ -70,6 +70,11 @@ public record ReplicaSettings(
         return Math.floorDiv(nowMs - tombstoneRetention.toMillis(), stepMs) * stepMs;
     }
 
+    /** Up to where the frontier may move within one of its steps from this time on. */
+    long oldMs(long nowMs) {
+        return nowMs - tombstoneRetention.toMillis() / 10 * 9;
+    }
+
     /** The settings in the section {@code topgun.replica}, beside these of the whole node. */
     public static ReplicaSettings of(Config replica, Duration recoveryTimeout, Limits limits) {
         Duration retention = replica.getDuration("tombstone-retention");

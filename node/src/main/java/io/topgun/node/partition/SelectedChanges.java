@@ -1,6 +1,8 @@
 package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
@@ -97,14 +99,15 @@ final class SelectedChanges {
      * What events of a partition tell the subscribers, once.
      *
      * @param state behind the last one
+     * @param oldMs up to which the frontier may move while they are on their way
      */
-    List<Change> changes(int partition, PartitionState state, List<Event> events) {
+    List<Change> changes(int partition, PartitionState state, List<Event> events, long oldMs) {
         List<Change> changes = new ArrayList<>(events.size());
         long seq = state.seq() - events.size();
         for (Event event : events) {
             seq++;
             Change own = Change.of(partition, seq, event);
-            boolean isLate = isLate(own, state.frontierMs());
+            boolean isLate = isLate(own, Math.max(oldMs, state.frontierMs()), state.frontierMs());
             Told told = untold.isEmpty() ? null : untold.remove(seq);
             if (told != null) {
                 if (isLate) {
@@ -119,16 +122,27 @@ final class SelectedChanges {
     }
 
     /**
-     * Whether the frontier would take some of a change by itself. A DELTA may overtake the chunk that has its entry, and a reader prunes before
-     * it merges that; what is read again comes behind the chunk.
+     * Whether a change has something old. Its DELTA may come behind an answer that was read later, when what has overruled that is forgotten,
+     * and bring it back; what is read again is as it is then. Not so a touch, which has all of an entry, however old, again and again.
      */
     @SuppressWarnings("ReferenceEquality") // pruning gives the same instance where nothing goes
-    private static boolean isLate(Change change, long frontierMs) {
+    private static boolean isLate(Change change, long oldMs, long frontierMs) {
+        Staleness staleness = new Staleness(oldMs);
         for (Entry entry : change.entries()) {
-            if (entry.cell().pruned(frontierMs).orElse(null) != entry.cell()) {
+            Cell cell = entry.cell();
+            if (staleness.isStale(cell, null)
+                    && (touchedMs(cell) <= oldMs || cell.pruned(frontierMs).orElse(null) != cell)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static long touchedMs(Cell cell) {
+        return switch (cell) {
+            case ValueCell value -> value.life().touchedMs();
+            case FieldsCell object -> object.life().touchedMs();
+            default -> 0;
+        };
     }
 }

@@ -43,7 +43,7 @@ class SelectionsLawsTest {
         void happens(Histories.Step step) {
             Histories.event(state, step).ifPresent(event -> {
                 changes.apply(state, event);
-                for (Change change : changes.changes(0, state, List.of(event))) {
+                for (Change change : changes.changes(0, state, List.of(event), 0)) {
                     clients.forEach(client -> client.on(change));
                 }
             });
@@ -186,7 +186,6 @@ class SelectionsLawsTest {
                 writing(FieldsCell.update(stamp, names, new byte[] {2}))));
     }
 
-    /** As a DELTA it might overtake the chunk with its entry, and be pruned at the frontier of that. */
     @Example
     void anUpdateFromBeforeTheFrontierIsReadAgain() {
         for (String field : List.of("f", "g")) {
@@ -196,9 +195,22 @@ class SelectionsLawsTest {
     }
 
     @Example
-    void soIsAnEntryThatLeavesByAnOldFieldOfASiblingsObject() {
-        Cell whole = Kinds.merge(Kinds.merge(OLD, update("f", 2)), update("g", 4));
-        assertEquals(Set.of(ONE.name()), readAgainBehind(whole));
+    void soIsASiblingsObjectWithSomethingAsOld() {
+        assertEquals(Set.of("a", ONE.name()), readAgainBehind(Kinds.merge(OLD, update("g", 4))));
+    }
+
+    @Example
+    void notSoOneThatWasTouchedSince() {
+        assertEquals(Set.of(), readAgainBehind(touched("w")));
+    }
+
+    @Example
+    void anEntryThatLeavesByAnOldFieldOfSuchAnObjectIsReadAgain() {
+        assertEquals(Set.of(ONE.name()), readAgainBehind(Kinds.merge(touched("earlier"), update("f", 2))));
+    }
+
+    private static Cell touched(String writer) {
+        return FieldsCell.set(Stamp.of(1, 0, writer), Life.of(0, 10, 4), new String[] {"f", "g"}, new byte[] {1, 1});
     }
 
     private static Cell update(String field, long ms) {
@@ -211,7 +223,7 @@ class SelectionsLawsTest {
         readers.selections.add(List.of(ONE.name()));
         readers.state.apply(Histories.merged("a", "k1", OLD)).apply(new Event.FrontierAdvanced(3));
         Event event = Histories.merged("a", "k1", change);
-        return readers.changes.changes(0, readers.changes.apply(readers.state, event), List.of(event)).stream()
+        return readers.changes.changes(0, readers.changes.apply(readers.state, event), List.of(event), 0).stream()
                 .filter(Change.Omitted.class::isInstance)
                 .flatMap(omitted -> omitted.maps().stream())
                 .collect(Collectors.toSet());
