@@ -65,6 +65,12 @@ function frontier(frontierMs: number): Message {
   return { type: 'FRONTIER', partition: PARTITION, ref: 0, seq: 9, frontierMs };
 }
 
+function objectAt(ms: number): Message {
+  const cell = setDelta({ n: 1 }, { ms, counter: 0, writer: 'w' }, FOREVER, DEFAULT_LIMITS);
+  const block = blockOf([{ map: 'one', key: KEY, cell }]);
+  return { type: 'DELTA', partition: PARTITION, ref: 0, seq: 10, block };
+}
+
 function digest(digests = new Uint8Array(8)): Message {
   const place = { subId: 1, map: 'one', partition: PARTITION, ref: 0, seq: 7, depth: 0 };
   return { type: 'DIGEST', ...place, digests, frontierMs: 2 };
@@ -104,7 +110,7 @@ describe('the frontier of a partition', () => {
     expect(cellOf(one)).toEqual(value(3, undefined));
   });
 
-  it('waits until the client is caught up, as a touch may be missing', () => {
+  it('takes nothing for good of which a touch is still to come', () => {
     const life = { expiresMs: 0, idleMs: 5, touchedMs: 1 };
     const one = subscribe('one');
     one.confirm(PARTITION, KEY, value(1, 1, life));
@@ -115,31 +121,13 @@ describe('the frontier of a partition', () => {
     expect(one.slices[partitionOf(FAR)]?.isCaughtUp).toBe(false);
   });
 
-  it('is taken behind a chunk that it overtook', () => {
-    const one = subscribe('one');
-    subscriptions.handle(frontier(3));
-    subscriptions.handle(snapshot(1, { map: 'one', key: KEY, cell: value(3, undefined) }, 2));
-    expect(cellOf(one)).toBeUndefined();
-  });
-
-  it('is taken behind a digest that it overtook', () => {
-    const one = subscribe('one');
-    one.confirm(PARTITION, KEY, value(3, undefined));
-    subscriptions.handle(frontier(3));
-    subscriptions.handle(digest(one.slices[PARTITION]?.cells.digests(0)));
-    expect(one.slices[PARTITION]?.isCaughtUp).toBe(true);
-    expect(cellOf(one)).toBeUndefined();
-  });
-
-  it('is taken behind buckets that it overtook', () => {
+  it('takes what came live during a repair, too', () => {
     const one = subscribe('one');
     subscriptions.handle(digest(new Uint8Array(8).fill(1)));
-    subscriptions.handle(frontier(3));
-    const block = blockOf([{ map: 'one', key: KEY, cell: value(3, undefined) }]);
+    one.confirm(PARTITION, KEY, value(2, undefined));
     const place = { subId: 1, map: 'one', partition: PARTITION, depth: 0 };
-    subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block });
-    expect(one.slices[PARTITION]?.isCaughtUp).toBe(true);
-    expect(cellOf(one)).toBeUndefined();
+    subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block: blockOf([]) });
+    expect([one.slices[PARTITION]?.isCaughtUp, cellOf(one)]).toEqual([true, undefined]);
   });
 
   it('hides no own write that another replica has acknowledged during a repair', () => {
@@ -157,50 +145,47 @@ describe('the frontier of a partition', () => {
     subscriptions.close();
   });
 
-  it('is taken once all is said to be sent where nothing else was', () => {
+  it('is taken at once, so that a removal hides no object that comes next', () => {
     const one = subscribe('one');
     asItWasLeft(one);
     subscriptions.handle(frontier(3));
-    expect(cellOf(one)).toEqual(value(3, undefined));
+    subscriptions.handle(objectAt(10));
     subscriptions.handle({ type: 'SYNCED', subId: 1 });
-    expect(cellOf(one)).toBeUndefined();
+    expect(one.get(KEY)).toEqual({ n: 1 });
+  });
+
+  it('takes an own removal that it had passed when that is acknowledged', () => {
+    const one = subscribe('one');
+    subscriptions.handle(digest());
+    one.removePending(KEY, { cell: value(1, undefined) }, true);
+    subscriptions.handle(objectAt(10));
+    expect(one.get(KEY)).toEqual({ n: 1 });
+  });
+
+  it('moves no position before all is said to be sent', () => {
+    const one = subscribe('one');
+    asItWasLeft(one);
+    subscriptions.handle(frontier(3));
+    subscriptions.handle({ type: 'SYNCED', subId: 1 });
     expect(one.slices[PARTITION]?.position?.seq).toBe(7);
     subscriptions.handle(frontier(4));
     expect(one.slices[PARTITION]?.position?.seq).toBe(9);
   });
 
-  it('waits for the end of a repair, whatever else is said to be sent', () => {
+  it('ends no repair, whatever else is said to be sent', () => {
     const one = subscribe('one');
     asItWasLeft(one);
     subscriptions.handle(digest(new Uint8Array(8).fill(1)));
     subscriptions.handle(frontier(3));
     subscriptions.handle({ type: 'SYNCED', subId: 1 });
-    expect(cellOf(one)).toEqual(value(3, undefined));
     expect(one.slices[PARTITION]?.isCaughtUp).toBe(false);
   });
 
-  it('is forgotten with the connection that told it', () => {
+  it('takes nothing from what was kept of another store', () => {
     const one = subscribe('one');
     asItWasLeft(one);
-    subscriptions.handle(frontier(3));
-    subscriptions.goOffline();
-    subscriptions.goLive();
-    subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
-    subscriptions.handle({ type: 'SYNCED', subId: 1 });
-    expect(cellOf(one)).toEqual(value(3, undefined));
-  });
-
-  it('says nothing of what another store has, nor of what another connection tells', () => {
-    const one = subscribe('one');
-    const chunk = snapshot(1, { map: 'one', key: KEY, cell: value(3, undefined) });
-    subscriptions.handle(frontier(3));
     subscriptions.handle({ type: 'STORE', ref: 1, storeId: '00000000000000a2', incarnation: 1 });
-    subscriptions.handle({ ...chunk, ref: 1 } as Message);
-    expect(cellOf(one)).toEqual(value(3, undefined));
-    subscriptions.goOffline();
-    subscriptions.goLive();
-    subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
-    subscriptions.handle(chunk);
+    subscriptions.handle({ ...frontier(3), ref: 1 } as Message);
     expect(cellOf(one)).toEqual(value(3, undefined));
   });
 
@@ -250,16 +235,6 @@ describe('a field that was removed and forgotten while its entry was out of a se
     goLive();
     tell(11, back);
     subscriptions.handle(snapshot(1, { map, key: KEY, cell: back }, 3));
-    expect(todo.get(KEY)).toEqual({ list: 'todo' });
-  });
-
-  it('nor with a chunk that its removal and then the whole entry have overtaken', () => {
-    const todo = subscribe(map);
-    tell(8, updateDelta({ text: undefined }, at(2), DEFAULT_LIMITS));
-    subscriptions.handle(frontier(3));
-    tell(10, back);
-    const cell = card({ list: 'todo', text: 'milk' });
-    subscriptions.handle(snapshot(1, { map, key: KEY, cell }));
     expect(todo.get(KEY)).toEqual({ list: 'todo' });
   });
 

@@ -48,7 +48,7 @@ export class OtherTabs {
   }
 
   open(name: string): void {
-    if (globalThis.BroadcastChannel === undefined) return;
+    if (!globalThis.BroadcastChannel) return;
     this.#channel = new BroadcastChannel(`${name} 1`);
     this.#channel.onmessage = (event: MessageEvent<Word>) => this.#hear(event.data);
     this.#say({ isNew: true });
@@ -68,7 +68,7 @@ export class OtherTabs {
 
   /** Operations that this tab sends are stored as they are now: if it goes, another one takes them over. */
   tell(ops: readonly PendingOp[]): void {
-    if (this.#channel === undefined || ops.length === 0) return;
+    if (!this.#channel || ops.length === 0) return;
     for (const op of ops) this.#told.set(keyOf(op.name), op);
     // Else it lies over the same and goes with it.
     this.#takeBack(ops.filter((op) => !this.#shows(op.name, op.bytes)).map((op) => op.name));

@@ -56,7 +56,7 @@ export class Part {
 
   /**
    * Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known.
-   * What has no base has not left, but overtaken its chunk, and is still needed for that.
+   * What has no base has not left, but come before its chunk, and is still needed for that.
    */
   onLive(key: string, cell: Cell): void {
     const departed = this.departed(key) as Partial<FieldsCell> | undefined;

@@ -30,7 +30,7 @@ export class Repair {
   readonly #partition: number;
   readonly #plan: RepairPlan;
   readonly #receding: Receding;
-  /** What came live since the first digest: answers may have been read before it. */
+  /** What came live since the first digest: answers may lack own writes, and those of an earlier version any of it. */
   readonly #since: Map<string, Cell> = new Map();
   /** Something changed at the server since its first digest. */
   #isOvertaken = false;
@@ -52,7 +52,7 @@ export class Repair {
   /** From another replica, so that what the answers lack is shown on for a while. */
   #isMoving = false;
   /** What its digests have told last. */
-  frontierMs = 0;
+  #frontierMs = 0;
   done = false;
 
   constructor(
@@ -89,7 +89,7 @@ export class Repair {
   /** The server has pruned meanwhile. */
   overtake(frontierMs: number): void {
     this.#isOvertaken = true;
-    this.#hasMissed ||= frontierMs > this.frontierMs && this.hasLive();
+    this.#hasMissed ||= frontierMs > this.#frontierMs && this.hasLive();
   }
 
   /** `repairs` is how many of the map are under way, with this one. */
@@ -102,9 +102,9 @@ export class Repair {
       this.#slice.position = null;
       this.#isMoving = true;
     }
-    const { frontierMs = this.frontierMs } = digest;
-    if (this.#phase !== 'root' && frontierMs > this.frontierMs) this.overtake(frontierMs);
-    this.frontierMs = frontierMs;
+    const { frontierMs = this.#frontierMs } = digest;
+    if (this.#phase !== 'root' && frontierMs > this.#frontierMs) this.overtake(frontierMs);
+    this.#frontierMs = frontierMs;
     this.#replica.prune(this.#partition, frontierMs);
     if (this.#position !== null && this.#position.storeId !== position.storeId) this.#restart();
     // What came live behind the first digest may be missing before a later one: that position is not reached.
@@ -298,7 +298,7 @@ export class Repair {
     this.#receding.closeShares(this.#replica, before, now);
     // What a selection has no more was changed most of the time, of which there is no sign.
     if (this.#isMoving && (now !== undefined || !this.#replica.part)) {
-      this.#receding.keep(this.#replica, key, before, now, this.frontierMs);
+      this.#receding.keep(this.#replica, key, before, now, this.#frontierMs);
     }
     this.#replica.put(this.#partition, key, now);
   }

@@ -132,9 +132,8 @@ export class Replica {
     const isAll = before?.kind === delta.cell.kind && before !== this.part?.departed(key);
     // Of one that comes into a selection another one knows what others have changed.
     const enters = isAll && !this.#isOurs(before) && this.#isOurs(overlay(before, delta.cell));
-    const isChanged =
-      isAll && !enters ? this.#showWith(key, before, delta.cell) : this.refresh(key);
-    return isChanged && !delta.isQuiet;
+    const isNews = isAll && !enters ? this.#showWith(key, before, delta.cell) : this.refresh(key);
+    return isNews && !delta.isQuiet;
   }
 
   /** Takes a write back, which is shown until its key is refreshed. Gives whether it was there. */
@@ -149,6 +148,7 @@ export class Replica {
   removePending(key: string, delta: PendingDelta, isConfirmed: boolean): void {
     if (!this.lift(key, delta) && !isConfirmed) return;
     const partition = partitionOf(key);
+    const { prunedMs } = this.slices[partition] as Slice;
     const before = this.#cellIn(partition, key);
     const isKept = isConfirmed && !touchesNothing(before, delta.cell);
     if (isKept && this.part) this.#take(key, delta.cell);
@@ -157,6 +157,7 @@ export class Replica {
     const isMerged = isConfirmed && this.#pending.has(key) && before?.kind === delta.cell.kind;
     if (!isMerged) this.#overlay(partition, key);
     this.#changedFrom(partition, key, before);
+    if (!prune(delta.cell, prunedMs)) this.prune(partition, prunedMs); // as the server has, at once
   }
 
   /** Takes back all that is not confirmed: at once, as one by one each would have its key's others merged anew. */
@@ -285,7 +286,7 @@ export class Replica {
 
   /** A map does not show the cells of another kind of map that others put under its name. */
   #isOurs(cell: Cell): boolean {
-    return this.part === undefined ? MAP_KINDS[cell.kind] === this.kind : this.part.has(cell);
+    return this.part ? this.part.has(cell) : MAP_KINDS[cell.kind] === this.kind;
   }
 
   /** Whether a selection has an entry, or would with what the server has taken. */
@@ -330,14 +331,14 @@ export class Replica {
   #overlay(partition: number, key: string): void {
     const deltas = this.#pending.get(key);
     const taken = this.#untold.get(key);
-    if (taken === undefined && deltas === undefined) this.#merged.delete(key);
+    if (!taken && !deltas) this.#merged.delete(key);
     else this.#merged.set(key, this.#over(partition, key, taken, deltas));
   }
 
   /** What the server has taken and what is pending, one or more in all, make of an entry. */
   #over(partition: number, key: string, taken?: Cell, deltas: Iterable<PendingDelta> = []): Cell {
     let cell = this.slices[partition]?.cells.get(key) ?? this.part?.known(key);
-    if (taken !== undefined) cell = join(cell, taken);
+    if (taken) cell = join(cell, taken);
     for (const delta of deltas) cell = overlay(cell, delta.cell);
     return (this.part?.behind(key, cell as Cell) ?? cell) as Cell;
   }
@@ -358,7 +359,7 @@ export class Replica {
   #changedFrom(partition: number, key: string, before: Cell | undefined): boolean {
     const after = this.#cellIn(partition, key);
     if (after === before) return false;
-    if (before !== undefined && after !== undefined && isSame(before, after)) {
+    if (before && after && isSame(before, after)) {
       // As an own write that is now confirmed: nobody need be told, and its view goes on being shared.
       if (this.#merged.has(key)) this.#merged.set(key, before);
       else this.slices[partition]?.cells.set(key, before);

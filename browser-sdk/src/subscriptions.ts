@@ -49,11 +49,6 @@ export class Subscriptions {
   readonly #byMap: Map<string, Subscription> = new Map();
   /** The stores that this connection has named. */
   readonly #stores: Map<number, { storeId: string; incarnation: number }> = new Map();
-  /**
-   * The FRONTIERs of this connection, by store and partition: what was read before may come behind. Not what chunks and digests tell,
-   * which overtake the changes of other maps.
-   */
-  readonly #frontiers: Map<string, number> = new Map();
   readonly #questions: (Fetch | Pick)[] = [];
   #nextSubId = 1;
   #isLive = false;
@@ -82,7 +77,7 @@ export class Subscriptions {
   /** Lets go of a replica. What still comes for it is nobody's. */
   remove(replica: Replica): void {
     const subscription = this.#byMap.get(replica.name);
-    if (subscription === undefined) return;
+    if (!subscription) return;
     const { subId, repairs } = subscription;
     for (const repair of repairs.values()) repair.cancel();
     this.#subscriptions.delete(subId);
@@ -92,7 +87,7 @@ export class Subscriptions {
     this.#send([{ type: 'UNSUBSCRIBE', subId }]);
     for (const other of this.#subscriptions.values()) other.mayFit = true;
     const refused = [...this.#subscriptions.values()].find((it) => it.isSurplus);
-    if (refused === undefined) return;
+    if (!refused) return;
     refused.replica.setStatus('local');
     this.#send([subscribe(refused)]);
   }
@@ -102,7 +97,6 @@ export class Subscriptions {
     this.#onLag(false);
     this.#receding.resume();
     this.#stores.clear();
-    this.#frontiers.clear();
     const messages = Array.from(this.#subscriptions.values(), subscribe);
     const perFrame = Math.max(1, frameBytesMax / SUBSCRIBE_BYTES_MAX);
     while (messages.length > 0) this.#send(messages.splice(0, perFrame));
@@ -171,39 +165,28 @@ export class Subscriptions {
     for (const { replica } of this.#subscriptions.values()) replica.lags = lags;
   }
 
-  #onSnapshot({ subId, partition, ref, seq, more, block, frontierMs }: Snapshot): void {
+  #onSnapshot(message: Snapshot): void {
+    const { subId, partition, more, block, frontierMs = 0 } = message;
     const subscription = this.#subscriptions.get(subId);
-    if (subscription === undefined) return;
+    if (!subscription) return;
     const { replica } = subscription;
-    const position = this.#position(ref, seq);
+    const position = this.#position(message);
     // Also before, or what was removed and forgotten would outrank what is there now as another kind.
-    if (frontierMs !== undefined) replica.prune(partition, frontierMs);
+    replica.prune(partition, frontierMs);
     const slice = replica.slices[partition];
     // What came of a selection before this may have left it, and the news of that be still to come.
     const isInDoubt = !!replica.part && slice?.position === null && slice.cells.size > 0;
     this.#merge(partition, block, position);
-    if (!more) this.#reach(subscription, partition, position, frontierMs);
+    if (!more) {
+      replica.prune(partition, frontierMs);
+      reach(subscription, partition, position);
+    }
     if (isInDoubt) slice.position = null;
   }
 
-  /** All up to the position is there, unless it is being repaired. */
-  #reach(
-    { replica, repairs }: Subscription,
-    partition: number,
-    position: Position,
-    frontierMs?: number,
-  ): void {
-    this.#prune(replica, partition, position, frontierMs);
-    const slice = replica.slices[partition] as Slice;
-    if (repairs.has(partition)) return;
-    // A position alone is not worth a rewrite of the slice; the first one is.
-    if (slice.position === null) replica.dirty.add(partition);
-    slice.position = position;
-    slice.isCaughtUp = true;
-  }
-
-  #onDelta({ partition, ref, seq, block }: Delta): void {
-    const position = this.#position(ref, seq);
+  #onDelta(message: Delta): void {
+    const { partition, block } = message;
+    const position = this.#position(message);
     for (const { map, key, cell } of block.entries) {
       this.#byMap.get(map)?.replica.part?.onLive(key, cell);
     }
@@ -211,21 +194,16 @@ export class Subscriptions {
     this.#moveTo(partition, position);
   }
 
-  /** A slice that is not caught up may lack what keeps an old cell: it is pruned once it is. */
-  #onFrontier({ partition, ref, seq, frontierMs }: Frontier): void {
-    const position = this.#position(ref, seq);
-    this.#frontiers.set(`${position.storeId} ${partition}`, frontierMs);
+  /** Also where a slice is not caught up, or a forgotten removal would outrank what comes next as another kind. */
+  #onFrontier(message: Frontier): void {
+    const { partition, frontierMs } = message;
+    const position = this.#position(message);
     for (const { replica, repairs } of this.#subscriptions.values()) {
       repairs.get(partition)?.overtake(frontierMs);
-      if (replica.slices[partition]?.isCaughtUp) this.#prune(replica, partition, position);
+      const { storeId } = replica.slices[partition]?.position ?? position;
+      if (storeId === position.storeId) replica.prune(partition, frontierMs);
     }
     this.#moveTo(partition, position);
-  }
-
-  /** Prunes at the frontier that came with what was read, or at a later one of its store that overtook it. */
-  #prune(replica: Replica, partition: number, store: Position | null, frontierMs = 0): void {
-    const ms = Math.max(frontierMs, this.#frontiers.get(`${store?.storeId} ${partition}`) ?? 0);
-    replica.prune(partition, ms);
   }
 
   #moveTo(partition: number, position: Position): void {
@@ -234,21 +212,20 @@ export class Subscriptions {
       if (!slice?.isCaughtUp) continue;
       if (slice.position === null || isBefore(slice.position, position)) slice.position = position;
       // A change that came late may bring back what its store had forgotten by then.
-      else if (isBefore(position, slice.position))
-        this.#prune(replica, partition, position, slice.prunedMs);
+      else if (isBefore(position, slice.position)) replica.prune(partition, slice.prunedMs);
     }
   }
 
   #onSynced(subId: number): void {
     const subscription = this.#subscriptions.get(subId);
-    if (subscription === undefined) return;
+    if (!subscription) return;
     subscription.isSent = true;
     const { replica, repairs } = subscription;
     // What nothing was sent of is as it was left, and its store as it is now.
     for (const { storeId, incarnation } of this.#stores.values()) {
       replica.slices.forEach(({ position, isCaughtUp }, partition) => {
         if (isCaughtUp || position?.storeId !== storeId || repairs.has(partition)) return;
-        this.#reach(subscription, partition, { storeId, incarnation, seq: position.seq });
+        reach(subscription, partition, { storeId, incarnation, seq: position.seq });
       });
     }
     settle(subscription);
@@ -257,13 +234,14 @@ export class Subscriptions {
   #onDigest(message: Digest): void {
     const { subId, partition } = message;
     const subscription = this.#subscriptions.get(subId);
-    if (subscription === undefined) return;
+    if (!subscription) return;
     const { replica, repairs } = subscription;
     if (!repairs.has(partition)) {
       repairs.set(partition, new Repair(replica, subId, partition, this.#plan, this.#receding));
     }
-    const position = this.#position(message.ref, message.seq);
-    this.#onAnswer(message, (repair) => repair.onDigest(message, position, repairs.size));
+    this.#onAnswer(message, (repair) =>
+      repair.onDigest(message, this.#position(message), repairs.size),
+    );
   }
 
   #onAnswer(
@@ -272,9 +250,9 @@ export class Subscriptions {
   ): void {
     const subscription = this.#subscriptions.get(subId);
     const repair = subscription?.repairs.get(partition);
-    if (subscription === undefined || repair === undefined) return;
+    if (!subscription || !repair) return;
     const question = answer(repair);
-    if (question !== null) this.#ask(question);
+    if (question) this.#ask(question);
     const { replica, repairs } = subscription;
     if (!repair.done) {
       replica.setStatus('local', replica.error);
@@ -282,7 +260,7 @@ export class Subscriptions {
     }
     repairs.delete(partition);
     const slice = replica.slices[partition] as Slice;
-    this.#prune(replica, partition, slice.position, repair.frontierMs);
+    replica.prune(partition, slice.prunedMs); // what came live was merged again
     // What came of a selection meanwhile may have left it before the position, and the news of that be still to come.
     if (replica.part && repair.hasLive()) slice.position = null;
     settle(subscription);
@@ -290,14 +268,13 @@ export class Subscriptions {
 
   /** Sends in one frame what is asked about the partitions of one frame. */
   #ask(question: Fetch | Pick): void {
-    this.#questions.push(question);
-    if (this.#questions.length > 1) return;
+    if (this.#questions.push(question) > 1) return;
     queueMicrotask(() => this.#send(this.#questions.splice(0)));
   }
 
   #onError(message: ErrorMessage): void {
     const subscription = this.#subscriptions.get(message.about ?? -1);
-    if (subscription === undefined) return;
+    if (!subscription) return;
     const { replica } = subscription;
     subscription.isSurplus = message.code === 'TOO_MANY';
     if (subscription.isSurplus && subscription.mayFit) {
@@ -332,11 +309,22 @@ export class Subscriptions {
     }
   }
 
-  #position(ref: number, seq: number): Position {
+  #position({ ref, seq }: { readonly ref: number; readonly seq: number }): Position {
     const store = this.#stores.get(ref);
-    if (store === undefined) throw malformed('an unnamed store');
-    return { storeId: store.storeId, incarnation: store.incarnation, seq };
+    if (!store) throw malformed('an unnamed store');
+    const { storeId, incarnation } = store;
+    return { storeId, incarnation, seq };
   }
+}
+
+/** All up to the position is there, unless it is being repaired. */
+function reach({ replica, repairs }: Subscription, partition: number, position: Position): void {
+  const slice = replica.slices[partition] as Slice;
+  if (repairs.has(partition)) return;
+  // A position alone is not worth a rewrite of the slice; the first one is.
+  if (slice.position === null) replica.dirty.add(partition);
+  slice.position = position;
+  slice.isCaughtUp = true;
 }
 
 function settle(subscription: Subscription): void {

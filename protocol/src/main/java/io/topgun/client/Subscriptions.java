@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -32,8 +31,6 @@ final class Subscriptions {
     private final Map<String, Subscription> byMap = new HashMap<>();
     /** The stores that this connection has named. */
     private final Map<Integer, Message.Store> stores = new HashMap<>();
-    /** What this connection has told of frontiers: what was read before may come behind. */
-    private final Map<Place, Long> frontiers = new HashMap<>();
     /**
      * By partition, the position of the last DELTA, to which the maps that it had nothing of are still to be moved: a client may have a
      * thousand. That is done before a slice catches up, which that DELTA says nothing of, or falls behind.
@@ -43,8 +40,6 @@ final class Subscriptions {
     private final List<Message> questions = new ArrayList<>();
 
     private long nextId;
-
-    private record Place(long storeId, int partition) {}
 
     private static final class Subscription {
         final long subId;
@@ -100,7 +95,6 @@ final class Subscriptions {
     List<Message> goLive() {
         receding.onLag(false);
         stores.clear();
-        frontiers.clear();
         return subscriptions.values().stream().map(Subscriptions::subscribe).toList();
     }
 
@@ -178,29 +172,15 @@ final class Subscriptions {
                     subscription.replica.isSelection() && slice.position().isEmpty() && slice.size() > 0;
             merge(chunk.partition(), chunk.entries(), position);
             if (!chunk.more()) {
-                reach(subscription, chunk.partition(), position, chunk.frontierMs());
+                chunk.frontierMs().ifPresent(slice::prune);
+                if (!subscription.repairs.containsKey(chunk.partition())) {
+                    slice.reach(position);
+                }
             }
             if (isInDoubt) {
                 slice.goBackTo(Optional.empty());
             }
         });
-    }
-
-    /** All up to the position is there, unless it is being repaired. */
-    private void reach(Subscription subscription, int partition, Position position, OptionalLong frontierMs) {
-        Slice slice = subscription.replica.slice(partition);
-        prune(slice, new Place(position.storeId(), partition), frontierMs);
-        if (!subscription.repairs.containsKey(partition)) {
-            slice.reach(position);
-        }
-    }
-
-    /** Prunes at the frontier that came with what was read, or at a later one of its store that overtook it. */
-    private void prune(Slice slice, Place place, OptionalLong frontierMs) {
-        long ms = Math.max(frontierMs.orElse(0), frontiers.getOrDefault(place, 0L));
-        if (ms > 0) {
-            slice.prune(ms);
-        }
     }
 
     private void onDelta(Message.Delta delta) {
@@ -227,18 +207,17 @@ final class Subscriptions {
         }
     }
 
-    /** A slice that is not caught up may lack what keeps an old cell: it is pruned once it is. */
+    /** Also where a slice is not caught up, or a forgotten removal would outrank what comes next as another kind. */
     private void onFrontier(Message.Frontier frontier) {
         Position position = position(frontier.ref(), frontier.seq());
         moveDeferred(frontier.partition());
-        frontiers.put(new Place(position.storeId(), frontier.partition()), frontier.frontierMs());
         for (Subscription subscription : subscriptions.values()) {
             Repair repair = subscription.repairs.get(frontier.partition());
             if (repair != null) {
                 repair.overtake(frontier.frontierMs());
             }
             Slice slice = subscription.replica.slice(frontier.partition());
-            if (slice.isCaughtUp()) {
+            if (slice.position().orElse(position).storeId() == position.storeId()) {
                 slice.prune(frontier.frontierMs());
             }
         }
@@ -283,7 +262,7 @@ final class Subscriptions {
                     Position now = new Position(
                             store.storeId(), store.incarnation(), left.get().seq());
                     moveDeferred(partition);
-                    reach(subscription, partition, now, OptionalLong.empty());
+                    slice.reach(now);
                 }
             }
         }
@@ -319,7 +298,7 @@ final class Subscriptions {
         if (repair.isDone()) {
             subscription.repairs.remove(partition);
             Slice slice = subscription.replica.slice(partition);
-            slice.position().ifPresent(own -> prune(slice, new Place(own.storeId(), partition), OptionalLong.empty()));
+            slice.pruneAgain(); // what came live was merged again
             // What came meanwhile may have left the selection before the position, by news that is still to come.
             if (subscription.replica.isSelection() && repair.hadLive()) {
                 slice.goBackTo(Optional.empty());

@@ -74,15 +74,6 @@ class ForgottenFieldsTest {
         assertEquals(Optional.of(BACK), replica.visible(KEY));
     }
 
-    @Test
-    void shouldNotShowItWhereItsRemovalAndThenTheWholeEntryHaveOvertakenAChunk() {
-        tell(2, FieldsCell.update(Stamp.of(20, 0, "w"), new String[] {"a"}, new byte[] {(byte) 0xf7}));
-        subscriptions.on(new Message.Frontier(PARTITION, 0, 3, FRONTIER_MS.orElseThrow()));
-        tell(4, BACK);
-        subscriptions.on(new Message.Snapshot(0, PARTITION, 0, 1, false, entries(ENTRY), OptionalLong.empty()));
-        assertEquals(Optional.of(BACK), replica.visible(KEY));
-    }
-
     /** Nothing has changed since the release, so nothing tells the frontier again. */
     @Test
     void shouldNotShowItByAHandleThatWasReleasedAndIsLiveAgain() {

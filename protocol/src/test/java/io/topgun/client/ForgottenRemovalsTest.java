@@ -54,27 +54,6 @@ class ForgottenRemovalsTest {
         assertEquals(Optional.of(OBJECT), replica.visible(KEY));
     }
 
-    @Test
-    void shouldShowALaterObjectWhenTheFrontierHasOvertakenTheChunkWithTheRemoval() {
-        node.write(KEY, REMOVAL);
-        Message chunk = chunk();
-        subscriptions.on(node.advanceFrontier(FRONTIER_MS));
-        subscriptions.on(chunk);
-        subscriptions.on(node.write(KEY, OBJECT));
-        assertEquals(Optional.of(OBJECT), replica.visible(KEY));
-    }
-
-    @Test
-    void shouldShowALaterObjectWhenTheFrontierHasOvertakenTheRepairWithTheRemoval() {
-        node.write(KEY, REMOVAL);
-        subscriptions.on(node.digest(0, Prefixes.WIDTH_MAX));
-        Message answer = node.answer(subscriptions.takeQuestions().getFirst(), 1);
-        subscriptions.on(node.advanceFrontier(FRONTIER_MS));
-        subscriptions.on(answer);
-        subscriptions.on(node.write(KEY, OBJECT));
-        assertEquals(Optional.of(OBJECT), replica.visible(KEY));
-    }
-
     /** A store that has started again may have lost its last frontier, and take older writes once more. */
     @Test
     void shouldNotForgetARemovalAtAFrontierOfTheConnectionBefore() {

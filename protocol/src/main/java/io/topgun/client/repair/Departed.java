@@ -17,7 +17,7 @@ import java.util.Optional;
 final class Departed {
     /** For each of the partitions: of a whole selection some 17,000. */
     private static final int KEYS_MAX = 64;
-    /** While chunks may be on their way: a large one from another node is overtaken by all that changes meanwhile. */
+    /** While chunks are still to come, before which all may be told that changes meanwhile. */
     private static final int CATCHING_UP_KEYS_MAX = 10_000;
 
     private final Selection selection;
@@ -48,7 +48,7 @@ final class Departed {
 
     /**
      * Changes come in their order, so an entry that one brings back is whole: a field that it lacks is removed, whatever frontier is known.
-     * What has no base has not left, but overtaken its chunk, and is still needed for that.
+     * What has no base has not left, but come before its chunk, and is still needed for that.
      */
     void onLive(String key, Cell cell) {
         Left left = entries.get(key);

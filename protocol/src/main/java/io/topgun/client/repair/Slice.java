@@ -28,7 +28,7 @@ public final class Slice {
     private final Observer observer;
     /** Of a selection, which has no cells but selected ones. */
     private final Optional<Departed> departed;
-    /** What came live since a repair began, whose answers may have been read before it. */
+    /** What came live since a repair began: its answers may lack own writes, and those of an earlier version any of it. */
     private final Map<String, Cell> since = new HashMap<>();
 
     private boolean repairing;
