@@ -40,12 +40,20 @@ final class SessionPeer {
 
     static final Source OWN = new Source(new NodeId("own", 1), STORE, INCARNATION, 0, 0);
 
+    // For all, as to make them takes longer than most uses of a session.
+    private static final SourceTable ALL_OWN = table(OWN);
+    private static final SessionMetrics METRICS = new SessionMetrics(new SimpleMeterRegistry());
+    private static final Access ACCESS =
+            Access.of(List.of(), ConfigFactory.parseResources("topgun.conf").getConfig("topgun.auth.jwt"));
+
     /** A question to a source that was not answered yet. */
     record Asked(Source source, int partition, PartitionReplica.Command question) {}
 
     final List<Asked> asked = new ArrayList<>();
     long delayMs;
     final List<Apply> submitted = new ArrayList<>();
+    /** The maps of the interest that the hub was told last. */
+    Set<String> lastWanted = Set.of();
     /** The maps of which the hub was told that they are read no more. */
     final List<String> unwanted = new ArrayList<>();
 
@@ -54,7 +62,7 @@ final class SessionPeer {
     final ManualLoop loop = new ManualLoop(Integer.MAX_VALUE);
     final Turns.Share share = loop.turns.share(() -> session().onTurnToRead());
     long nowMs = 1_000;
-    SourceTable sources = table(OWN);
+    SourceTable sources = ALL_OWN;
     /** The highest that the cluster reaches. */
     Level level;
     /** What is known of where the logs end. */
@@ -105,7 +113,7 @@ final class SessionPeer {
         this.level = level;
         settings = new SessionSettings(
                 Limits.defaults(),
-                Access.of(List.of(), ConfigFactory.parseResources("topgun.conf").getConfig("topgun.auth.jwt")),
+                ACCESS,
                 frameBytes,
                 chunkBytes,
                 outboxBytesMax,
@@ -119,7 +127,7 @@ final class SessionPeer {
                 new Session.Host("node", STORE, INCARNATION, () -> this.level, List::of),
                 new HeldGrid(),
                 () -> nowMs,
-                new SessionMetrics(new SimpleMeterRegistry()),
+                METRICS,
                 new Session.Ports(
                         new Deaf(),
                         new Answers.Address(TestInbox.<ReadReply>create().getRef(), 0),
@@ -281,6 +289,7 @@ final class SessionPeer {
 
         @Override
         public void interest(Subscriber subscriber, long tag, Set<String> maps) {
+            lastWanted = maps;
             told.accept(tag);
         }
 
