@@ -112,10 +112,14 @@ final class Outbox {
         keep(delta);
     }
 
-    /** The changes that wait of some partitions go behind the answers that are awaited of these. */
-    void holdBack(BitSet awaited) {
-        split();
-        deltas.keySet().stream().filter(awaited::get).forEach(early::set);
+    /** Where the partition of one of these changes is among those of which answers are awaited, all of its changes wait until none is. */
+    void holdBack(List<SharedDelta> changes, BitSet awaited) {
+        for (SharedDelta delta : changes) {
+            if (awaited.get(delta.change().partition())) {
+                split();
+                early.set(delta.change().partition());
+            }
+        }
     }
 
     /** Those whose answers are here, or given up, may go. */

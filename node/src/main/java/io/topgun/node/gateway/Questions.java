@@ -33,6 +33,11 @@ final class Questions {
 
     /** Why something is asked. */
     sealed interface Purpose {
+        /** Whether changes are read again; not so for the comparison with a new source. */
+        default boolean readsAgain() {
+            return this instanceof Behind behind && !behind.from().equals(Cursor.NOWHERE);
+        }
+
         /** What a slow socket made us let go, or another source brings; the client stands at the change {@code clientSeq}. */
         record Behind(Set<String> maps, Cursor from, long clientSeq) implements Purpose {
             /** Among what was let go there may have been a FRONTIER: who is cut off in front of it states no position behind it. */
@@ -289,7 +294,7 @@ final class Questions {
      */
     void holdBehind(Set<String> maps) {
         held.addAll(disown(question -> question.purpose() instanceof Purpose.Behind behind
-                && !behind.from().equals(Cursor.NOWHERE)
+                && behind.readsAgain()
                 && !Collections.disjoint(behind.maps(), maps)));
     }
 
@@ -312,7 +317,8 @@ final class Questions {
 
     /**
      * Gives up what has had no answer in its whole periods, of which one ends with each call; returns it as it is to be asked again.
-     * Peeks are held as reads instead, or hundreds would go again and again to replicas that hang.
+     * Peeks are held as reads instead, or hundreds would go again and again to replicas that hang; so are changes that are read again, where
+     * they might overtake another answer.
      *
      * @param delayMs how long the answers of a partition wait for their link, which does not count
      */
@@ -324,7 +330,11 @@ final class Questions {
         for (Question question : old) {
             if (question.purpose() instanceof Purpose.Begin peek && peek.isPeek()) {
                 hold(new Question(question.partition(), new Purpose.Begin(peek.catchUp(), peek.from(), 0)).again());
-            } else {
+            } else if (question.purpose().readsAgain()
+                    && (awaits(question.partition())
+                            || again.stream().anyMatch(other -> other.partition() == question.partition()))) {
+                hold(question);
+            } else if (!(question.purpose() instanceof Purpose.None)) {
                 again.add(question.again());
             }
         }

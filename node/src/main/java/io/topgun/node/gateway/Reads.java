@@ -2,6 +2,7 @@ package io.topgun.node.gateway;
 
 import io.topgun.node.gateway.Questions.Purpose;
 import io.topgun.node.gateway.Questions.Question;
+import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.Source;
 import io.topgun.node.hub.SourceTable;
 import io.topgun.node.partition.Cursor;
@@ -111,19 +112,17 @@ final class Reads {
 
     /** Asks again what has had no answer for a whole period: messages between nodes may be lost. Called once a period. */
     void askAgain() {
-        for (Question question :
-                questions.giveUpOld(p -> sources.of(p).map(grid::delayMs).orElse(0L))) {
-            if (!window.isClosed() && !(question.purpose() instanceof Purpose.None)) {
-                ask(question);
-            }
+        var lost = questions.giveUpOld(p -> sources.of(p).map(grid::delayMs).orElse(0L));
+        if (!window.isClosed()) {
+            lost.forEach(this::ask);
         }
         readOn();
     }
 
-    /** Changes were added to the outbox. They are not to overtake an answer, as pruning does not commute with merging. */
-    void onChanges() {
+    /** These were added to the outbox. They are not to overtake an answer, as pruning does not commute with merging. */
+    void onChanges(List<SharedDelta> changes) {
         if (areUnderWay()) {
-            outbox.holdBack(questions.awaited());
+            outbox.holdBack(changes, questions.awaited());
         }
     }
 
@@ -210,7 +209,7 @@ final class Reads {
         int partition = chunk.partition();
         if (!behind.maps().containsAll(subscriptions.told())) {
             // A DELTA is whole for all maps, and this lacks what changed in one that was opened since.
-            askBehind(partition, behind.from(), behind.clientSeq());
+            questions.hold(new Question(partition, behind));
             return;
         }
         behind.toMessages(chunk, ref).forEach(outbox::add);

@@ -341,7 +341,7 @@ final class Session {
                 }
             }
         }
-        reads.onChanges();
+        reads.onChanges(frame.deltas());
     }
 
     /** The socket takes no more for now. */

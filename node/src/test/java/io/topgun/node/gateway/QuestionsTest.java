@@ -26,7 +26,7 @@ class QuestionsTest {
     @Test
     void shouldWaitLongerEachTimeForWhatIsAskedAgain() {
         Questions questions = new Questions(0);
-        questions.ask(new Question(3, new Purpose.None()));
+        questions.ask(new Question(3, new Purpose.Behind(Set.of("m"), Cursor.at(7), 7)));
         List<Integer> periods = new ArrayList<>();
         for (int period = 1; period <= 60; period++) {
             for (Question again : questions.giveUpOld(partition -> 0)) {

@@ -12,11 +12,12 @@ import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** No change overtakes an answer of its partition, and none waits for more than that. */
+/** No change overtakes an answer of its partition, and none waits for those of others. */
 class SessionOrderTest {
     private static final Message BUCKETS = new Message.Buckets(1, "m", 0, 0, List.of(0), List.of());
     private static final Message DELTA = new Message.Delta(0, 0, 9, List.of(entry("m", "k", 1)));
@@ -62,7 +63,8 @@ class SessionOrderTest {
         changeOne(0);
         answer(read);
         fetch(1, "m");
-        assertEquals(List.of(BUCKETS, DELTA), peer.pollAll());
+        changeOne(1);
+        assertEquals(List.of(BUCKETS, DELTA), peer.pollAll().subList(0, 2));
     }
 
     @Test
@@ -103,5 +105,27 @@ class SessionOrderTest {
         assertEquals(List.of(), peer.asked);
         answer(read);
         assertEquals(1, peer.asked.size());
+    }
+
+    @Test
+    void shouldAskAgainForWhatWasLostOnlyBehindIt() {
+        omitOne();
+        peer.asked.clear();
+        peer.session.askAgain();
+        PartitionReplica.ReadBuckets read = fetch(1, "m");
+        peer.session.askAgain();
+        assertEquals(List.of(), peer.asked);
+        answer(read);
+        assertEquals(1, peer.asked.size());
+    }
+
+    @Test
+    void shouldReadAgainForAMapThatWasOpenedMeanwhileOnlyBehindItsChunk() {
+        omitOne();
+        PartitionReplica.Read first =
+                (PartitionReplica.Read) peer.asked.removeFirst().question();
+        peer.subscribe(2, List.of("n"), Map.of());
+        peer.session.onRead(SessionPeer.chunk(first, 0, 9, List.of()));
+        assertEquals(1, peer.asked.stream().filter(one -> one.partition() == 0).count());
     }
 }
