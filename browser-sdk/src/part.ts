@@ -19,8 +19,8 @@ interface Departed {
 }
 
 /**
- * Which entries of a map a selection has, and what came for it of others. What was read before an entry left may come behind that, and a
- * change before the entry: merged with what is here neither brings back what has gone nor misses anything.
+ * Which entries of a map a selection has, and what came for it of others. A change may come before its entry, or behind
+ * what was read later: merged with what is here neither brings back what has gone nor misses anything.
  */
 export class Part {
   readonly #wanted: Wanted;

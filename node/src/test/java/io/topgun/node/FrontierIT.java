@@ -164,7 +164,7 @@ class FrontierIT {
         Cell recent = FieldsCell.update(stamp(now - 26 * dayMs), new String[] {"f"}, ONE);
         Cell old = FieldsCell.update(stamp(now - 28 * dayMs), new String[] {"g"}, ONE);
         Cell fresh = FieldsCell.update(stamp(now), new String[] {"h"}, ONE);
-        try (NodeProcess node = NodeProcess.start(dir.resolve("data"));
+        try (NodeProcess node = NodeProcess.start(dir.resolve("data"), "");
                 RawPeer writer = RawPeer.greeted(node.port(), "w");
                 RawPeer reader = RawPeer.greeted(node.port(), "reader")) {
             assertEquals(List.of(), write(writer, "k", fresh));

@@ -1,8 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.crdt.Cell;
-import io.topgun.crdt.FieldsCell;
-import io.topgun.crdt.ValueCell;
+import io.topgun.crdt.Kinds;
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
@@ -107,7 +106,7 @@ final class SelectedChanges {
         for (Event event : events) {
             seq++;
             Change own = Change.of(partition, seq, event);
-            boolean isLate = isLate(own, Math.max(oldMs, state.frontierMs()), state.frontierMs());
+            boolean isLate = isLate(own, state, Math.max(oldMs, state.frontierMs()));
             Told told = untold.isEmpty() ? null : untold.remove(seq);
             if (told != null) {
                 if (isLate) {
@@ -122,27 +121,28 @@ final class SelectedChanges {
     }
 
     /**
-     * Whether a change has something old. Its DELTA may come behind an answer that was read later, when what has overruled that is forgotten,
-     * and bring it back; what is read again is as it is then. Not so a touch, which has all of an entry, however old, again and again.
+     * Whether the frontier may pass a change while it is on its way. Its DELTA may come behind an answer that was read when what has overruled
+     * it is forgotten, and bring it back; what is read again is as it is then. An entry of any age may come whole with something new, as by a
+     * touch or from a sibling that was behind: that is late only if some of it would come back.
      */
     @SuppressWarnings("ReferenceEquality") // pruning gives the same instance where nothing goes
-    private static boolean isLate(Change change, long oldMs, long frontierMs) {
+    private static boolean isLate(Change change, PartitionState state, long oldMs) {
         Staleness staleness = new Staleness(oldMs);
         for (Entry entry : change.entries()) {
             Cell cell = entry.cell();
             if (staleness.isStale(cell, null)
-                    && (touchedMs(cell) <= oldMs || cell.pruned(frontierMs).orElse(null) != cell)) {
+                    && (cell.newestMs() <= oldMs
+                            || cell.pruned(state.frontierMs()).orElse(null) != cell
+                            || bringsBack(cell, state.cell(entry.map(), entry.key()), oldMs))) {
                 return true;
             }
         }
         return false;
     }
 
-    private static long touchedMs(Cell cell) {
-        return switch (cell) {
-            case ValueCell value -> value.life().touchedMs();
-            case FieldsCell object -> object.life().touchedMs();
-            default -> 0;
-        };
+    private static boolean bringsBack(Cell change, Optional<Cell> now, long oldMs) {
+        Optional<Cell> soon = now.flatMap(cell -> cell.pruned(oldMs));
+        Cell merged = soon.map(cell -> Kinds.merge(cell, change)).orElse(change);
+        return !merged.pruned(oldMs).equals(soon);
     }
 }

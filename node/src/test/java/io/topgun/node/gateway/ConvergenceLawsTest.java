@@ -136,6 +136,12 @@ class ConvergenceLawsTest {
     }
 
     @Test
+    void shouldNotGetItBackByAnOldObjectThatComesWithSomethingNew() {
+        Step whole = write(Edit.SET_EARLIER_AND_UPDATE);
+        check(write(Edit.REMOVE_FIELD), AGE, OPEN_MAP, FLOW, whole, FORGET, ANSWER, Move.ARRIVE);
+    }
+
+    @Test
     void shouldNotGetItBackIntoASelectionByAChunkThatWasReadBefore() {
         Step oldRemoval = new Step.Write(0, Edit.REMOVE_FIELD, 2);
         check(

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.client.Follower;
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Life;
+import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
@@ -58,7 +61,12 @@ final class ReadPath {
         SET_FIELD,
         SET_TWO_FIELDS,
         REMOVE_FIELD,
-        SET_EXPIRING;
+        SET_EXPIRING,
+        /** As a sibling sends it, or two writes of one frame. */
+        SET_EARLIER_AND_UPDATE,
+        ADD,
+        REMOVE_ADDED,
+        COUNT;
 
         Cell at(Stamp stamp) {
             return switch (this) {
@@ -74,6 +82,13 @@ final class ReadPath {
                 case REMOVE_FIELD -> FieldsCell.update(stamp, new String[] {"g"}, new byte[] {REMOVED});
                 case SET_EXPIRING ->
                     FieldsCell.set(stamp, Life.until(stamp.ms() + 2), new String[] {"f", "g"}, new byte[] {1, 1});
+                case SET_EARLIER_AND_UPDATE ->
+                    Kinds.merge(
+                            SET_SELECTED.at(Stamp.of(stamp.ms() - 3, 0, "earlier")),
+                            FieldsCell.update(stamp, new String[] {"h"}, new byte[] {4}));
+                case ADD -> OrCell.add(stamp, new byte[] {1});
+                case REMOVE_ADDED -> OrCell.remove(List.of(Stamp.of(stamp.ms() - 1, 0, "w")), stamp.ms());
+                case COUNT -> CounterCell.share(Stamp.of(stamp.ms() - CounterCell.SHARE_MS, 0, "w"), 1, 0);
             };
         }
     }
@@ -112,6 +127,10 @@ final class ReadPath {
         SETTLE,
         /** The latest answer reaches the session, as a small one may before a large one. */
         OVERTAKE,
+        /** The oldest answer is lost between nodes. */
+        LOSE,
+        /** A period is over for the questions that have had no answer. */
+        ASK_AGAIN,
         /** Days pass, which no change is on its way for: the frontier may pass what was written until now. */
         AGE
     }
@@ -131,7 +150,7 @@ final class ReadPath {
     /** Nothing has reached the session of this connection. */
     private boolean isAway;
 
-    private long nowMs = 100;
+    private long nowMs = CounterCell.SHARE_MS + 100;
 
     /** With so many entries that nobody changes: they make for several chunks, and for repairs in several steps. */
     ReadPath(int lasting) {
@@ -186,6 +205,8 @@ final class ReadPath {
             case Move.ANSWER -> answer();
             case Move.ARRIVE -> arrive(answers.pollFirst());
             case Move.OVERTAKE -> arrive(answers.pollLast());
+            case Move.LOSE -> answers.pollFirst();
+            case Move.ASK_AGAIN -> peer.session.askAgain();
             case Move.AGE -> age();
             case Move.ANSWER_SLOW -> answerEmpty(SLOW_PARTITION);
             case Move.POLL -> poll();
@@ -303,7 +324,10 @@ final class ReadPath {
             send();
             answerEmpty(SLOW_PARTITION);
             drain();
-        } while (!sent.isEmpty() || !peer.asked.isEmpty());
+            if (sent.isEmpty() && peer.asked.isEmpty()) {
+                peer.session.askAgain();
+            }
+        } while (!sent.isEmpty() || !peer.asked.isEmpty() || peer.session.awaitsAnswers());
         assertEquals(client.open(), client.complete());
         for (String name : client.open()) {
             assertEquals(replica.cells(name), client.cells(name, PARTITION), name);

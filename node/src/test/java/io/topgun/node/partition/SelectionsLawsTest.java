@@ -195,22 +195,14 @@ class SelectionsLawsTest {
     }
 
     @Example
-    void soIsASiblingsObjectWithSomethingAsOld() {
-        assertEquals(Set.of("a", ONE.name()), readAgainBehind(Kinds.merge(OLD, update("g", 4))));
+    void soIsAnEntryThatLeavesByAnOldFieldOfASiblingsObject() {
+        Cell whole = Kinds.merge(Kinds.merge(OLD, update("f", 2)), update("g", 4));
+        assertEquals(Set.of(ONE.name()), readAgainBehind(whole));
     }
 
     @Example
-    void notSoOneThatWasTouchedSince() {
-        assertEquals(Set.of(), readAgainBehind(touched("w")));
-    }
-
-    @Example
-    void anEntryThatLeavesByAnOldFieldOfSuchAnObjectIsReadAgain() {
-        assertEquals(Set.of(ONE.name()), readAgainBehind(Kinds.merge(touched("earlier"), update("f", 2))));
-    }
-
-    private static Cell touched(String writer) {
-        return FieldsCell.set(Stamp.of(1, 0, writer), Life.of(0, 10, 4), new String[] {"f", "g"}, new byte[] {1, 1});
+    void notSoAnOldObjectThatComesWholeWithSomethingNew() {
+        assertEquals(Set.of(), readAgainBehind(Kinds.merge(OLD, update("g", 4))));
     }
 
     private static Cell update(String field, long ms) {
