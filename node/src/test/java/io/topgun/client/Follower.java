@@ -5,9 +5,11 @@ import io.topgun.protocol.Message;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 
 /** The reading half of the Java client, for one map and its selections, without a socket or a thread. */
 public final class Follower {
@@ -48,9 +50,10 @@ public final class Follower {
 
     /** The names under which it takes itself to have all there is. */
     public Set<String> complete() {
-        return Set.copyOf(replicas.keySet().stream()
-                .filter(name -> replicas.get(name).isComplete())
-                .toList());
+        return replicas.values().stream()
+                .filter(Replica::isComplete)
+                .map(Replica::name)
+                .collect(Collectors.toSet());
     }
 
     public Set<String> open() {
@@ -60,7 +63,7 @@ public final class Follower {
     /** The confirmed cells under an open name. */
     public Map<String, Cell> cells(String name, int partition) {
         Map<String, Cell> cells = new TreeMap<>();
-        replicas.get(name).slice(partition).forEach(cells::put);
+        Objects.requireNonNull(replicas.get(name)).slice(partition).forEach(cells::put);
         return cells;
     }
 }
