@@ -9,12 +9,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
 /** The reading half of the Java client, for one map and its selections, without a socket or a thread. */
 public final class Follower {
-    private static final Turns TURNS = new Turns(Executors.newSingleThreadScheduledExecutor(), Runnable::run);
+    private static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
 
+    private final Turns turns = new Turns(TIMER, Runnable::run);
     private final Receding receding = new Receding(() -> 0);
     private final Subscriptions subscriptions = new Subscriptions(receding);
     private final ClientClock clock = new ClientClock(() -> 0, () -> 0, "follower");
@@ -33,7 +35,7 @@ public final class Follower {
             map.close(open);
             return subscriptions.remove(open);
         }
-        return List.of(subscriptions.add(replicas.computeIfAbsent(name, none -> map.open(name, clock, TURNS))));
+        return List.of(subscriptions.add(replicas.computeIfAbsent(name, none -> map.open(name, clock, turns))));
     }
 
     /** The connection is another one; gives what to send first. */
