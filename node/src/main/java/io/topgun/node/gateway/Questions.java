@@ -330,10 +330,8 @@ final class Questions {
         for (Question question : old) {
             if (question.purpose() instanceof Purpose.Begin peek && peek.isPeek()) {
                 hold(new Question(question.partition(), new Purpose.Begin(peek.catchUp(), peek.from(), 0)).again());
-            } else if (question.purpose().readsAgain()
-                    && (awaits(question.partition())
-                            || again.stream().anyMatch(other -> other.partition() == question.partition()))) {
-                hold(question);
+            } else if (question.purpose().readsAgain() && awaits(question.partition())) {
+                hold(question.again());
             } else if (!(question.purpose() instanceof Purpose.None)) {
                 again.add(question.again());
             }

@@ -282,9 +282,10 @@ final class Reads {
 
     private boolean readOnBehind() {
         Optional<Question> rest = questions.takeHeld(
-                held -> held.purpose() instanceof Purpose.Behind && !questions.awaits(held.partition()));
+                one -> one.purpose() instanceof Purpose.Behind && !questions.awaits(one.partition()));
         if (rest.isPresent() && rest.get().purpose() instanceof Purpose.Behind behind) {
-            askBehind(rest.get().partition(), behind.from(), behind.clientSeq()); // of the maps that there are by now
+            Question held = rest.get();
+            askBehind(held.partition(), behind.from(), behind.clientSeq(), held.periods());
         }
         return rest.isPresent();
     }
@@ -292,7 +293,7 @@ final class Reads {
     private boolean readBehind() {
         // It would overtake a large answer, which then brings an entry that has left a selection, or was forgotten.
         var gap = outbox.takeBehind(one -> !unannounced.get(one) && questions.awaits(one));
-        gap.ifPresent(it -> askBehind(it.getKey(), it.getValue(), it.getValue().seq()));
+        gap.ifPresent(it -> askBehind(it.getKey(), it.getValue(), it.getValue().seq(), 1));
         return gap.isPresent();
     }
 
@@ -383,12 +384,12 @@ final class Reads {
         }
     }
 
-    private void askBehind(int partition, Cursor from, long clientSeq) {
-        Set<String> maps = MapSet.copyOf(subscriptions.told());
+    private void askBehind(int partition, Cursor from, long clientSeq, int periods) {
+        Set<String> maps = MapSet.copyOf(subscriptions.told()); // those that there are by now
         if (maps.isEmpty()) {
             readAgainDone(partition);
         } else {
-            ask(new Question(partition, new Purpose.Behind(maps, from, clientSeq)));
+            ask(new Question(partition, new Purpose.Behind(maps, from, clientSeq), periods));
         }
     }
 

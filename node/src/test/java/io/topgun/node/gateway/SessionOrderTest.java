@@ -117,6 +117,9 @@ class SessionOrderTest {
         assertEquals(List.of(), peer.asked);
         answer(read);
         assertEquals(1, peer.asked.size());
+        peer.session.askAgain();
+        peer.session.askAgain();
+        assertEquals(1, peer.asked.size(), "it is waited for longer than the first time");
     }
 
     @Test
