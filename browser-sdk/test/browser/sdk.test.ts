@@ -209,6 +209,8 @@ describe('tabs of one browser', () => {
     await alive.clock.pauseAt(Date.now() + 60_000);
     await writeOffline(closed, 'closed');
     await writeOffline(alive, 'alive');
+    // A write is stored before the first look for tabs that are gone is over.
+    await alive.evaluate(() => fixture.client?.getMap('numbers').loaded);
     await closed.close();
     const locks = (): Promise<LockManagerSnapshot> => alive.evaluate(() => navigator.locks.query());
     await until('its lock is free', async () => (await locks()).held?.length === 1);
