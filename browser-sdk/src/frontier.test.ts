@@ -189,6 +189,20 @@ describe('the frontier of a partition', () => {
     expect(cellOf(one)).toEqual(value(3, undefined));
   });
 
+  it('is not that of the store before, where a repair goes on at one that has none', () => {
+    const one = subscribe('one');
+    const place = { subId: 1, map: 'one', partition: PARTITION, depth: 0 };
+    const digests = new Uint8Array(8).fill(1);
+    subscriptions.handle(digest(digests));
+    subscriptions.handle({ type: 'STORE', ref: 1, storeId: '00000000000000b2', incarnation: 1 });
+    subscriptions.handle({ type: 'DIGEST', ...place, ref: 1, seq: 1, digests });
+    const block = blockOf([{ map: 'one', key: KEY, cell: value(1, undefined) }]);
+    subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block });
+    subscriptions.handle({ type: 'DIGEST', ...place, ref: 1, seq: 1, digests });
+    subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block });
+    expect(cellOf(one)).toEqual(value(1, undefined));
+  });
+
   it('folds what was counted, of which nobody is told', () => {
     const counters = subscribe('likes', 'counters');
     const told: unknown[] = [];

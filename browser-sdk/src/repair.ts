@@ -102,7 +102,7 @@ export class Repair {
       this.#slice.position = null;
       this.#isMoving = true;
     }
-    const { frontierMs = this.#frontierMs } = digest;
+    const { frontierMs = 0 } = digest;
     if (this.#phase !== 'root' && frontierMs > this.#frontierMs) this.overtake(frontierMs);
     this.#frontierMs = frontierMs;
     this.#replica.prune(this.#partition, frontierMs);

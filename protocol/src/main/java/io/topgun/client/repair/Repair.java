@@ -119,7 +119,7 @@ public final class Repair {
             slice.forgetPosition(); // it may lack from now on what it had of that store
             moving = true;
         }
-        long toldMs = digest.frontierMs().orElse(frontierMs);
+        long toldMs = digest.frontierMs().orElse(0);
         if (phase != Phase.ROOT && toldMs > frontierMs) {
             overtake(toldMs);
         }
