@@ -93,3 +93,12 @@ it('keeps nothing of an entry that left a selection for a store that never had i
   tell(2, RUNNING);
   expect(replica.get(KEY)).toEqual({ state: 'running' });
 });
+
+it('gets an entry from the chunk of a store that has not heard of its leaving', () => {
+  tell(3, update(3, { state: 'done' }));
+  connect('00000000000000b2');
+  const block = blockOf([{ map: NAME, key: KEY, cell: RUNNING }]);
+  const chunk = { subId: 1, partition, ref: 0, seq: 1, more: false, block };
+  subscriptions.handle({ type: 'SNAPSHOT', ...chunk });
+  expect(replica.get(KEY)).toEqual({ state: 'running' });
+});

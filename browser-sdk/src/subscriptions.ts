@@ -336,5 +336,9 @@ function subscribe(subscription: Subscription): Subscribe {
   const { subId, replica } = subscription;
   subscription.isSurplus = false;
   subscription.mayFit = false;
+  // What has left a selection may never have been so in this store, which no digest may tell.
+  replica.slices.forEach(({ position }, partition) => {
+    if (!position) replica.part?.prune(partition, Infinity);
+  });
   return { type: 'SUBSCRIBE', subId, maps: [replica.name], positions: positionsOf(replica) };
 }

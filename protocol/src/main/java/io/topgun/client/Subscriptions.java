@@ -121,6 +121,8 @@ final class Subscriptions {
             Slice slice = slices.get(partition);
             if (slice.position().isPresent() || slice.size() > 0) {
                 positions.put(partition, slice.position().orElse(NOWHERE));
+            } else {
+                slice.forgetLive(); // no digest follows, and what has left may never have been so in this store
             }
         }
         return new Message.Subscribe(subscription.subId, List.of(subscription.replica.name()), positions);

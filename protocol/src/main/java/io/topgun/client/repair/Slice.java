@@ -254,7 +254,7 @@ public final class Slice {
     }
 
     /** Forgets what came live of a store that is no longer read. */
-    void forgetLive() {
+    public void forgetLive() {
         since.clear();
         departed.ifPresent(Departed::clear);
     }
