@@ -105,6 +105,18 @@ describe('what a client was shown and the next replica does not have yet', () =>
     expect(replica.get(KEY)).toEqual(there);
   });
 
+  it('is shown on behind a comparison with the same replica, if it is an own write', async () => {
+    await move('map', value(1, OLD), value(1, OLD), 0);
+    replica.removePending(KEY, { cell: value(2, NEW) }, true);
+    const server = new GridSlice(MAP, PARTITION, [[KEY, value(1, OLD)]]);
+    subscriptions.handle(server.digest(1, 0));
+    await Promise.resolve();
+    subscriptions.handle(server.answer(sent.at(-1) as Fetch));
+    expect(replica.get(KEY)).toBe(2);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(replica.get(KEY)).toBe(1);
+  });
+
   it('stays when that has it in time, and nobody is told of anything', async () => {
     await move('map', edited, fields);
     replica.notify();

@@ -121,10 +121,7 @@ export class Repair {
     if (this.#isRepaired()) return this.#finish();
     this.#isThorough = this.#phase === 'check';
     // What is asked now has what came live, if it still holds: that it was removed, or left a selection, may have been lost.
-    if (this.#isThorough && (this.#hasMissed || this.#replica.part)) {
-      this.#since.clear();
-      this.#isMoving ||= !this.#replica.part; // own writes are among it, which another replica may have taken
-    }
+    if (this.#isThorough && (this.#hasMissed || this.#replica.part)) this.#since.clear();
     this.#hasMissed = false;
     return this.#askDigests();
   }
@@ -297,7 +294,7 @@ export class Repair {
     // Also for the same replica: another one may have taken what was counted.
     this.#receding.closeShares(this.#replica, before, now);
     // What a selection has no more was changed most of the time, of which there is no sign.
-    if (this.#isMoving && (now !== undefined || !this.#replica.part)) {
+    if ((this.#isMoving || this.#slice.hasOwnWrites) && (now || !this.#replica.part)) {
       this.#receding.keep(this.#replica, key, before, now, this.#frontierMs);
     }
     this.#replica.put(this.#partition, key, now);

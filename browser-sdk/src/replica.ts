@@ -19,9 +19,8 @@ import { Untold } from './untold.ts';
 import type { Value } from './value.ts';
 
 /**
- * The local replica of one map: confirmed cells, and over them what is still in the outbox. What an
- * application sees is always `merge(confirmed, pending…)`, so a rejected write rolls back by leaving.
- * Of a selection the confirmed cells are those that are selected, and an application sees what is selected with what is pending.
+ * The local replica of one map: confirmed cells, and over them what is still in the outbox. An application sees `merge(confirmed,
+ * pending…)`, so a rejected write rolls back by leaving. A selection has the cells that are selected, and shows what is so when merged.
  */
 export class Replica {
   readonly name: string;
@@ -148,16 +147,17 @@ export class Replica {
   removePending(key: string, delta: PendingDelta, isConfirmed: boolean): void {
     if (!this.lift(key, delta) && !isConfirmed) return;
     const partition = partitionOf(key);
-    const { prunedMs } = this.slices[partition] as Slice;
+    const slice = this.slices[partition] as Slice;
     const before = this.#cellIn(partition, key);
     const isKept = isConfirmed && !touchesNothing(before, delta.cell);
+    slice.hasOwnWrites ||= isKept && !this.part;
     if (isKept && this.part) this.#take(key, delta.cell);
     else if (isKept) this.#mergeConfirmed(partition, key, delta.cell, false);
     // What is merged already holds a confirmed write, on whichever side of it the others are.
     const isMerged = isConfirmed && this.#pending.has(key) && before?.kind === delta.cell.kind;
     if (!isMerged) this.#overlay(partition, key);
     this.#changedFrom(partition, key, before);
-    if (!prune(delta.cell, prunedMs)) this.prune(partition, prunedMs); // as the server has, at once
+    if (!prune(delta.cell, slice.prunedMs)) this.prune(partition, slice.prunedMs); // as the server has, at once
   }
 
   /** Takes back all that is not confirmed: at once, as one by one each would have its key's others merged anew. */
@@ -371,7 +371,7 @@ export class Replica {
   #count(key: string, before: Cell | undefined, after: Cell | undefined): boolean {
     const wasCounted = before !== undefined && this.#isCounted(key, before);
     const endMs = after === undefined ? 0 : endMsOf(lifeOf(after));
-    const nowMs = endMs === 0 ? 0 : this.nowMs();
+    const nowMs = endMs && this.nowMs();
     const isShown = after !== undefined && this.#isOurs(after) && isVisible(after, 0);
     this.expiries.set(key, isShown ? endMs : 0, nowMs);
     const isCounted = isShown && (endMs === 0 || endMs > nowMs);

@@ -8,6 +8,8 @@ export class Slice {
   position: Position | null = null;
   /** Everything behind the position has come on this connection, so deltas may move it. */
   isCaughtUp = false;
+  /** Then it may be ahead of the replica that is read, as another one may have taken these. */
+  hasOwnWrites = false;
   /** The frontier at which it was pruned last. */
   prunedMs = 0;
   /** Who must know of changes that come while this partition is repaired. */

@@ -43,7 +43,7 @@ public final class Repair {
         DONE
     }
 
-    /** Told of each confirmed cell before what another store has, if anything, takes its place. */
+    /** Told of each confirmed cell before what the server has, if anything, takes its place. */
     @FunctionalInterface
     public interface Receding {
         void replacing(String key, Cell before, Optional<Cell> after, long frontierMs);
@@ -152,7 +152,6 @@ public final class Repair {
             // What is asked now has what came live, if it still holds: that it was removed, or left, may have been
             // lost.
             slice.leaveLiveToAnswers();
-            moving |= !slice.isOfSelection(); // own writes are among it, which another store may have taken
         }
         missed = false;
         return askDigests();
@@ -333,7 +332,7 @@ public final class Repair {
     /** Replaces a cell by what an answer says and what came live. */
     private void settle(String key, Optional<Cell> answered) {
         Optional<Cell> after = slice.withLive(key, answered);
-        if (moving) {
+        if (moving || slice.hasOwnWrites()) {
             slice.get(key).ifPresent(before -> receding.replacing(key, before, after, frontierMs));
         }
         after.ifPresentOrElse(cell -> slice.put(key, cell), () -> slice.remove(key));

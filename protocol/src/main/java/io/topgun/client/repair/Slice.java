@@ -33,6 +33,7 @@ public final class Slice {
 
     private boolean repairing;
     private boolean caughtUp;
+    private boolean hasOwnWrites;
     /** The frontier at which it was pruned last. */
     private long prunedMs;
 
@@ -105,6 +106,7 @@ public final class Slice {
     public void resume(Slice before) {
         before.forEach(this::put);
         position = before.position;
+        hasOwnWrites = before.hasOwnWrites;
     }
 
     /** Its position is an earlier one, or none, until live changes move it on. */
@@ -142,6 +144,7 @@ public final class Slice {
 
     /** Merges an own write that the server has taken. Of one that came late it may have forgotten some at once, and told so already. */
     public void confirm(String key, Cell cell) {
+        hasOwnWrites = true;
         merge(key, cell);
         if (cell.newestMs() <= prunedMs) {
             pruneAgain();
@@ -262,6 +265,11 @@ public final class Slice {
     /** What came live until now is no longer merged into answers. */
     void leaveLiveToAnswers() {
         since.clear();
+    }
+
+    /** Whether it may be ahead of the store that is read, as another one may have taken these. */
+    boolean hasOwnWrites() {
+        return hasOwnWrites;
     }
 
     boolean isOfSelection() {
