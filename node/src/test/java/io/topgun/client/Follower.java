@@ -2,25 +2,32 @@ package io.topgun.client;
 
 import io.topgun.crdt.Cell;
 import io.topgun.protocol.Message;
+import io.topgun.protocol.Op;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
 
-/** The reading half of the Java client, for one map and its selections, without a socket or a thread. */
+/** What the Java client holds, for one map and its selections, without a socket or a thread. */
 public final class Follower {
     private static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
 
     private final Turns turns = new Turns(TIMER, Runnable::run);
-    private final Receding receding = new Receding(() -> 0);
+    private long elapsedMs;
+    private final Receding receding = new Receding(() -> elapsedMs);
     private final Subscriptions subscriptions = new Subscriptions(receding);
     private final ClientClock clock = new ClientClock(() -> 0, () -> 0, "follower");
     private final Map<String, Replica> replicas = new HashMap<>();
+    private final Map<String, Replica> released = new HashMap<>();
+    private final Map<Op, Replica.Delta> unconfirmed = new LinkedHashMap<>();
     private final OpenMap map;
 
     /** Of which nothing is open. */
@@ -28,14 +35,43 @@ public final class Follower {
         this.map = new OpenMap(map, MapKind.VALUES, receding);
     }
 
-    /** Opens the map or a selection, or lets go of it if it is open; gives what to send. */
-    public List<Message> toggle(String name) {
+    /** Opens the map or a selection, perhaps with the cells that it had last, or lets go of it if it is open; gives what to send. */
+    public List<Message> toggle(String name, boolean keeps) {
         Replica open = replicas.remove(name);
         if (open != null) {
+            released.put(name, open);
             map.close(open);
             return subscriptions.remove(open);
         }
-        return List.of(subscriptions.add(replicas.computeIfAbsent(name, none -> map.open(name, clock, turns))));
+        Replica replica = map.open(name, clock, turns);
+        replicas.put(name, replica);
+        if (keeps && released.containsKey(name)) {
+            replica.resume(released.get(name));
+        }
+        return List.of(subscriptions.add(replica));
+    }
+
+    /** Shows an own write. */
+    public void write(Op op) {
+        Replica.Delta delta = op::delta;
+        unconfirmed.put(op, delta);
+        map.lay(op.key(), delta);
+    }
+
+    /** The own writes that have had no answer. */
+    public List<Op> unconfirmed() {
+        return List.copyOf(unconfirmed.keySet());
+    }
+
+    /** A replica has taken an own write, or refused it. */
+    public void onAnswer(Op op, boolean isTaken) {
+        Replica.Delta delta = Objects.requireNonNull(unconfirmed.remove(op));
+        if (isTaken) {
+            map.confirm(op.key(), delta);
+        } else {
+            map.lift(op.key(), delta);
+            map.refresh(op.key());
+        }
     }
 
     /** The connection is another one; gives what to send first. */
@@ -60,6 +96,17 @@ public final class Follower {
 
     public Set<String> open() {
         return Set.copyOf(replicas.keySet());
+    }
+
+    /** So much time passes that nothing is shown on which the server has not sent. */
+    public void outlast() {
+        elapsedMs += Duration.ofMinutes(5).toMillis();
+        receding.drop();
+    }
+
+    /** The cell that an application would read under a name, if that is open. */
+    public Optional<Cell> shown(String name, String key) {
+        return Optional.ofNullable(replicas.get(name)).flatMap(replica -> replica.cell(key));
     }
 
     /** The confirmed cells under an open name. */

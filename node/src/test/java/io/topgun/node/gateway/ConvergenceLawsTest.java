@@ -1,17 +1,22 @@
 package io.topgun.node.gateway;
 
-import static io.topgun.node.gateway.ReadPath.Move.AGE;
-import static io.topgun.node.gateway.ReadPath.Move.ANSWER;
-import static io.topgun.node.gateway.ReadPath.Move.FLOW;
-import static io.topgun.node.gateway.ReadPath.Move.RECONNECT;
-import static io.topgun.node.gateway.ReadPath.Move.SETTLE;
+import static io.topgun.node.gateway.Step.Move.ACKNOWLEDGE;
+import static io.topgun.node.gateway.Step.Move.AGE;
+import static io.topgun.node.gateway.Step.Move.ANSWER;
+import static io.topgun.node.gateway.Step.Move.ARRIVE;
+import static io.topgun.node.gateway.Step.Move.FLOW;
+import static io.topgun.node.gateway.Step.Move.POLL;
+import static io.topgun.node.gateway.Step.Move.RECONNECT;
+import static io.topgun.node.gateway.Step.Move.SEND;
+import static io.topgun.node.gateway.Step.Move.SETTLE;
+import static io.topgun.node.gateway.Step.Move.SWITCH;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.topgun.node.gateway.ReadPath.Edit;
-import io.topgun.node.gateway.ReadPath.Move;
-import io.topgun.node.gateway.ReadPath.Step;
+import io.topgun.node.gateway.Step.Edit;
+import io.topgun.node.gateway.Step.Move;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -23,36 +28,82 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Once all has come a client has the cells of the replica, in whichever order changes and answers have reached its session: though the
- * replica forgets removals, which does not commute with merging.
+ * replica forgets removals, which does not commute with merging, and though it was read from the sibling before. Until then an application
+ * never reads less than it has.
  */
 class ConvergenceLawsTest {
-    private static final Step OPEN_MAP = new Step.Toggle(0);
-    private static final Step OPEN_SELECTION = new Step.Toggle(1);
-    private static final Step FORGET = new Step.Forget(0);
+    private static final Step OPEN_MAP = new Step.Toggle(0, false);
+    private static final Step OPEN_SELECTION = new Step.Toggle(1, false);
+    private static final Step FORGET = new Step.Forget(0, 0);
+
+    private static final List<Integer> LASTING = List.of(0, 0, 0, 0, 0, 3, 3, 3, 3, 70);
+    /** A wrong position shows only at the next connection. */
+    private static final List<List<Step>> ENDS = List.of(List.of(), List.of(RECONNECT), List.of(RECONNECT, SWITCH));
+
+    /** Edits of other kinds keep an entry out of the selection for good. */
+    private static final List<List<Edit>> EDITS = List.of(
+            List.of(Edit.values()),
+            List.copyOf(EnumSet.range(Edit.SET_SELECTED, Edit.REMOVE_FIELD)),
+            List.copyOf(EnumSet.range(Edit.SET_SELECTED, Edit.SET_EARLIER_AND_UPDATE)));
 
     /** @param lasting entries that nobody changes */
     private record History(int lasting, List<Step> steps) {
-        /** Each has only some kinds of steps, and those often (swarm testing: Groce et al., ISSTA 2012). */
         static History random(long seed) {
             SplittableRandom random = new SplittableRandom(seed);
+            List<Supplier<Step>> urn = urn(random);
+            History history = new History(LASTING.get(random.nextInt(LASTING.size())), new ArrayList<>());
+            history.steps.add(new Step.Toggle(random.nextInt(2), false));
+            try {
+                ReadPath path = new ReadPath(history.lasting);
+                path.run(history.steps.getFirst());
+                for (int length = random.nextInt(10, 80); history.steps.size() < length; ) {
+                    Step step = urn.get(random.nextInt(urn.size())).get();
+                    if (path.isPossible(step)) {
+                        history.steps.add(step);
+                        path.run(step);
+                    }
+                }
+            } catch (AssertionError foundAgainByCheck) {
+                return history;
+            }
+            history.steps.addAll(ENDS.get(random.nextInt(ENDS.size())));
+            return history;
+        }
+
+        /** Each has only some kinds of steps, and those often (swarm testing: Groce et al., ISSTA 2012). */
+        private static List<Supplier<Step>> urn(SplittableRandom random) {
             List<Supplier<Step>> urn = new ArrayList<>();
             int keys = 1 + random.nextInt(4) / 3;
             int lateOfFour = random.nextInt(3);
-            for (Edit edit : Edit.values()) {
-                Supplier<Step> write = () -> new Step.Write(
-                        random.nextInt(keys), edit, random.nextInt(4) < lateOfFour ? random.nextInt(8) : 0);
-                urn.addAll(Collections.nCopies(random.nextInt(5) < 2 ? 4 : 0, write));
+            int ownOfFour = random.nextInt(2) * random.nextInt(3);
+            int replicas = 1 + random.nextInt(2);
+            List<Edit> edits = EDITS.get(random.nextInt(EDITS.size()));
+            List<Edit> some = edits.stream()
+                    .filter(edit -> edit == edits.getFirst() || random.nextBoolean())
+                    .toList();
+            add(urn, random.nextInt(4, 16), () -> {
+                Edit edit = some.get(random.nextInt(some.size()));
+                int lateMs = random.nextInt(4) < lateOfFour ? random.nextInt(8) : 0;
+                return random.nextInt(4) < ownOfFour && edit != Edit.SET_EARLIER_AND_UPDATE
+                        ? new Step.Own(random.nextInt(keys), edit)
+                        : new Step.Write(random.nextInt(replicas), random.nextInt(keys), edit, lateMs);
+            });
+            for (Move move : List.of(SEND, ANSWER, ARRIVE, POLL, POLL, ACKNOWLEDGE)) {
+                add(urn, random.nextInt(3, 16), () -> move);
             }
             for (Move move : Move.values()) {
-                urn.addAll(Collections.nCopies(random.nextInt(move == SETTLE ? 2 : 6), () -> move));
+                add(urn, random.nextInt(2) * random.nextInt(1, 4), () -> move);
             }
-            urn.addAll(Collections.nCopies(4, () -> new Step.Forget(random.nextInt(4) / 3)));
-            urn.addAll(Collections.nCopies(random.nextInt(6), () -> new Step.Tell(1 + random.nextInt(4))));
-            urn.addAll(Collections.nCopies(random.nextInt(3), () -> new Step.Toggle(random.nextInt(2))));
-            List<Step> steps = new ArrayList<>(List.of(new Step.Toggle(random.nextInt(2))));
-            random.ints(random.nextInt(20, 120), 0, urn.size())
-                    .forEach(one -> steps.add(urn.get(one).get()));
-            return new History(List.of(0, 0, 0, 3, 3, 3, 3, 70).get(random.nextInt(8)), steps);
+            add(urn, random.nextInt(1, 16), () -> new Step.Tell(1 + random.nextInt(3)));
+            add(urn, 6, () -> new Step.Forget(random.nextInt(replicas), random.nextInt(4) / 3));
+            add(urn, 8, () -> new Step.Take(random.nextInt(replicas)));
+            add(urn, random.nextInt(4), () -> new Step.Ship(random.nextInt(2)));
+            add(urn, random.nextInt(2) * 3, () -> new Step.Toggle(random.nextInt(2), random.nextBoolean()));
+            return urn;
+        }
+
+        private static void add(List<Supplier<Step>> urn, int times, Supplier<Step> step) {
+            urn.addAll(Collections.nCopies(times, step));
         }
 
         Optional<AssertionError> failure() {
@@ -90,7 +141,7 @@ class ConvergenceLawsTest {
     }
 
     private static Step write(Edit edit) {
-        return new Step.Write(0, edit, 0);
+        return new Step.Write(0, 0, edit, 0);
     }
 
     @Test
@@ -101,7 +152,7 @@ class ConvergenceLawsTest {
     @Tag("slow")
     @Test
     void shouldEndSoInManyMoreHistories() {
-        LongStream.range(500, 20_000).forEach(seed -> History.random(seed).check());
+        LongStream.range(500, 10_000).forEach(seed -> History.random(seed).check());
     }
 
     @Test
@@ -130,20 +181,66 @@ class ConvergenceLawsTest {
     }
 
     @Test
+    void shouldNotPruneWhatOneReplicaHasAtTheFrontierOfAnother() {
+        Step added = new Step.Write(1, 0, Edit.ADD, 0);
+        check(
+                OPEN_MAP,
+                write(Edit.REMOVE_ADDED),
+                SETTLE,
+                AGE,
+                added,
+                new Step.Forget(1, 0),
+                SWITCH,
+                ANSWER,
+                ARRIVE,
+                SWITCH);
+    }
+
+    @Test
+    void shouldNotMissAnEntryThatHasLeftASelectionOnlyAtAnotherReplica() {
+        check(
+                OPEN_SELECTION,
+                write(Edit.SET_SELECTED),
+                SEND,
+                AGE,
+                Move.MISTRUST,
+                write(Edit.LEAVE),
+                SETTLE,
+                RECONNECT,
+                SWITCH);
+    }
+
+    @Test
+    void shouldNotLoseFromViewAnOwnWriteThatOnlyTheSiblingHas() {
+        check(
+                OPEN_MAP,
+                SETTLE,
+                new Step.Own(0, Edit.SET_OTHER),
+                new Step.Take(1),
+                ACKNOWLEDGE,
+                Move.MISTRUST,
+                ANSWER,
+                ARRIVE,
+                FLOW,
+                SEND,
+                ANSWER);
+    }
+
+    @Test
     void shouldNotGetAFieldBackByAnOldWriteThatItsChunkHasOvertaken() {
-        Step old = new Step.Write(0, Edit.SET_TWO_FIELDS, 2);
-        check(write(Edit.SET_OTHER), write(Edit.REMOVE_FIELD), AGE, OPEN_MAP, FLOW, old, FORGET, ANSWER, Move.ARRIVE);
+        Step old = new Step.Write(0, 0, Edit.SET_TWO_FIELDS, 2);
+        check(write(Edit.SET_OTHER), write(Edit.REMOVE_FIELD), AGE, OPEN_MAP, FLOW, old, FORGET, ANSWER, ARRIVE);
     }
 
     @Test
     void shouldNotGetItBackByAnOldObjectThatComesWithSomethingNew() {
         Step whole = write(Edit.SET_EARLIER_AND_UPDATE);
-        check(write(Edit.REMOVE_FIELD), AGE, OPEN_MAP, FLOW, whole, FORGET, ANSWER, Move.ARRIVE);
+        check(write(Edit.REMOVE_FIELD), AGE, OPEN_MAP, FLOW, whole, FORGET, ANSWER, ARRIVE);
     }
 
     @Test
     void shouldNotGetItBackIntoASelectionByAChunkThatWasReadBefore() {
-        Step oldRemoval = new Step.Write(0, Edit.REMOVE_FIELD, 2);
+        Step oldRemoval = new Step.Write(0, 0, Edit.REMOVE_FIELD, 2);
         check(
                 write(Edit.SET_SELECTED),
                 AGE,

@@ -6,18 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.topgun.client.Follower;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
-import io.topgun.crdt.FieldsCell;
-import io.topgun.crdt.Kinds;
-import io.topgun.crdt.Life;
-import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
-import io.topgun.crdt.ValueCell;
+import io.topgun.node.gateway.Step.Edit;
+import io.topgun.node.gateway.Step.Move;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
+import io.topgun.node.hub.Source;
 import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
-import io.topgun.node.partition.LoneReplica;
+import io.topgun.node.partition.PairedReplica;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.Selections;
@@ -28,13 +26,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A replica, a session and the Java client, the real ones, and between them the queues in which changes and answers overtake each other. */
+/** Two replicas, a session and the Java client, the real ones, and between them the queues in which changes and answers overtake each other. */
 final class ReadPath {
     private static final String MAP = "m";
     private static final List<String> NAMES = List.of(MAP, "m?{\"f\":1}");
@@ -47,96 +46,12 @@ final class ReadPath {
             .filter(key -> Partitions.of(key) == PARTITION)
             .limit(400)
             .toList();
-    private static final byte REMOVED = (byte) 0xf7;
 
-    /** What is done to an entry. The selection has the objects whose field f is 1. */
-    enum Edit {
-        SET_VALUE,
-        REMOVE_VALUE,
-        SET_SELECTED,
-        SET_OTHER,
-        DELETE,
-        ENTER,
-        LEAVE,
-        SET_FIELD,
-        SET_TWO_FIELDS,
-        REMOVE_FIELD,
-        SET_EXPIRING,
-        /** As a sibling sends it, or two writes of one frame. */
-        SET_EARLIER_AND_UPDATE,
-        ADD,
-        REMOVE_ADDED,
-        COUNT;
+    private static final List<String> WRITTEN = KEYS.subList(0, 2);
 
-        Cell at(Stamp stamp) {
-            return switch (this) {
-                case SET_VALUE -> ValueCell.set(stamp, new byte[] {1}, Life.FOREVER);
-                case REMOVE_VALUE -> ValueCell.remove(stamp);
-                case SET_SELECTED -> FieldsCell.set(stamp, Life.FOREVER, new String[] {"f", "g"}, new byte[] {1, 1});
-                case SET_OTHER -> FieldsCell.set(stamp, Life.FOREVER, new String[] {"f", "g"}, new byte[] {2, 1});
-                case DELETE -> FieldsCell.delete(stamp);
-                case ENTER -> FieldsCell.update(stamp, new String[] {"f"}, new byte[] {1});
-                case LEAVE -> FieldsCell.update(stamp, new String[] {"f"}, new byte[] {2});
-                case SET_FIELD -> FieldsCell.update(stamp, new String[] {"g"}, new byte[] {2});
-                case SET_TWO_FIELDS -> FieldsCell.update(stamp, new String[] {"g", "h"}, new byte[] {3, 3});
-                case REMOVE_FIELD -> FieldsCell.update(stamp, new String[] {"g"}, new byte[] {REMOVED});
-                case SET_EXPIRING ->
-                    FieldsCell.set(stamp, Life.until(stamp.ms() + 2), new String[] {"f", "g"}, new byte[] {1, 1});
-                case SET_EARLIER_AND_UPDATE ->
-                    Kinds.merge(
-                            SET_SELECTED.at(Stamp.of(stamp.ms() - 3, 0, "earlier")),
-                            FieldsCell.update(stamp, new String[] {"h"}, new byte[] {4}));
-                case ADD -> OrCell.add(stamp, new byte[] {1});
-                case REMOVE_ADDED -> OrCell.remove(List.of(Stamp.of(stamp.ms() - 1, 0, "w")), stamp.ms());
-                case COUNT -> CounterCell.share(Stamp.of(stamp.ms() - CounterCell.SHARE_MS, 0, "w"), 1, 0);
-            };
-        }
-    }
-
-    /** What may happen next. Each write takes a millisecond. */
-    sealed interface Step {
-        record Write(int key, Edit edit, int lateMs) implements Step {}
-
-        record Forget(int beforeMs) implements Step {}
-
-        /** The client opens one of the names, or lets go of it. */
-        record Toggle(int name) implements Step {}
-
-        /** The hub goes through some of what it was told. */
-        record Tell(int count) implements Step {}
-    }
-
-    enum Move implements Step {
-        /** The replica answers the oldest question; the answer is on its way. */
-        ANSWER,
-        /** The oldest answer reaches the session. */
-        ARRIVE,
-        /** The slow partition answers. */
-        ANSWER_SLOW,
-        /** A frame reaches the client. */
-        POLL,
-        /** What the client has sent reaches the session. */
-        SEND,
-        /** The socket takes no more for now. */
-        STALL,
-        /** What is on its way is lost, and the client connects anew. */
-        RECONNECT,
-        /** All comes that does not wait for an answer. */
-        FLOW,
-        /** All that is on its way comes; then the client must have what the replica has. */
-        SETTLE,
-        /** The latest answer reaches the session, as a small one may before a large one. */
-        OVERTAKE,
-        /** The oldest answer is lost between nodes. */
-        LOSE,
-        /** A period is over for the questions that have had no answer. */
-        ASK_AGAIN,
-        /** Days pass, which no change is on its way for: the frontier may pass what was written until now. */
-        AGE
-    }
-
+    private final MonotonicReads reads = new MonotonicReads();
     private final Selections selections = new Selections();
-    private final LoneReplica replica = new LoneReplica(PARTITION, selections);
+    private final List<PairedReplica> replicas = PairedReplica.siblings(PARTITION, selections);
     private final Follower client = new Follower(MAP);
     /** Changes and interests, in the order in which the hub gets them. */
     private final Queue<Runnable> atHub = new ArrayDeque<>();
@@ -145,17 +60,28 @@ final class ReadPath {
     private final List<SharedDelta> gathered = new ArrayList<>();
     private final Deque<List<ReadReply>> answers = new ArrayDeque<>();
     private final Queue<Message> sent = new ArrayDeque<>();
+    private final Queue<Message> toClient = new ArrayDeque<>();
 
+    /** The client's writes that have not reached a replica on this connection, and the answers to those that have. */
+    private final Queue<Op> untaken = new ArrayDeque<>();
+
+    private final Queue<Runnable> acks = new ArrayDeque<>();
+
+    private Source source = SessionPeer.OWN;
     private SessionPeer peer;
     /** Nothing has reached the session of this connection. */
     private boolean isAway;
+
+    /** The client may have what its source gets only from the sibling: an own write, or a change for a subscription that has ended. */
+    private boolean mayBeAhead;
 
     private long nowMs = CounterCell.SHARE_MS + 100;
 
     /** With so many entries that nobody changes: they make for several chunks, and for repairs in several steps. */
     ReadPath(int lasting) {
         for (String key : KEYS.subList(2, 2 + lasting)) {
-            replica.write(new Op(0, MAP, key, Edit.SET_SELECTED.at(Stamp.of(nowMs, 0, "w"))));
+            Op op = new Op(0, MAP, key, Edit.SET_SELECTED.at(Stamp.of(nowMs, 0, "w")));
+            replicas.forEach(replica -> replica.write(op));
         }
         peer = connect();
     }
@@ -164,13 +90,18 @@ final class ReadPath {
         isAway = true;
         answers.clear();
         sent.clear();
+        toClient.clear();
+        acks.clear();
+        untaken.clear();
+        untaken.addAll(client.unconfirmed());
         sent.addAll(client.reconnect());
         client.on(List.of(new Message.Store(0, SessionPeer.STORE, SessionPeer.INCARNATION)));
         SessionPeer next = new SessionPeer(4_000, 400, 8);
-        next.ends =
-                (source, partition, seq) -> partition == PARTITION ? seq == replica.seq() : partition != SLOW_PARTITION;
-        next.absent =
-                (source, partition, from) -> partition > SLOW_PARTITION ? List.of(empty(0, partition)) : List.of();
+        next.sources = next.sources.with(Map.of(PARTITION, Optional.of(source)));
+        next.ends = (of, partition, seq) -> partition == PARTITION
+                ? of.ref() == 0 && seq == replicas.getFirst().seq()
+                : partition != SLOW_PARTITION;
+        next.absent = (of, partition, from) -> partition > SLOW_PARTITION ? List.of(empty(0, partition)) : List.of();
         next.told = tag -> {
             Set<String> names = Set.copyOf(next.lastWanted);
             atHub.add(() -> {
@@ -191,22 +122,56 @@ final class ReadPath {
     private void unwant(List<String> names) {
         flush();
         wanted.removeAll(names);
+    }
+
+    private void tick() {
         if (atHub.isEmpty()) { // else a selection may miss that an entry leaves: docs/reliability.md
             selections.retain(wanted::contains);
         }
     }
 
+    /** Whether a step may do anything now. */
+    boolean isPossible(Step step) {
+        return switch (step) {
+            case Step.Take take -> !untaken.isEmpty();
+            case Step.Ship ship -> replicas.get(ship.replica()).isBehind();
+            case Step.Forget forget -> replicas.get(forget.replica()).isForgetting(forget.beforeMs());
+            case Step.Tell tell -> !atHub.isEmpty();
+            case Move.ANSWER -> isAsked(PARTITION);
+            case Move.ANSWER_SLOW -> isAsked(SLOW_PARTITION);
+            case Move.ARRIVE, Move.LOSE -> !answers.isEmpty();
+            case Move.OVERTAKE -> answers.size() > 1;
+            case Move.ASK_AGAIN -> peer.session.awaitsAnswers();
+            case Move.ACKNOWLEDGE -> !acks.isEmpty();
+            case Move.SEND -> !sent.isEmpty();
+            case Move.RECONNECT -> !isAway;
+            default -> true;
+        };
+    }
+
+    private boolean isAsked(int partition) {
+        return peer.asked.stream().anyMatch(one -> one.partition() == partition);
+    }
+
     void run(Step step) {
         switch (step) {
             case Step.Write write -> write(write);
-            case Step.Forget forget -> publish(replica.forget(forget.beforeMs()));
-            case Step.Toggle toggle -> sent.addAll(client.toggle(NAMES.get(toggle.name())));
+            case Step.Own own -> writeOwn(own);
+            case Step.Take take -> take(take.replica());
+            case Step.Ship ship -> ship(ship.replica());
+            case Step.Forget forget ->
+                publish(forget.replica(), replicas.get(forget.replica()).forget(forget.beforeMs()));
+            case Step.Toggle toggle -> toggle(NAMES.get(toggle.name()), toggle.keeps());
             case Step.Tell tell -> tell(tell.count());
             case Move.ANSWER -> answer();
             case Move.ARRIVE -> arrive(answers.pollFirst());
             case Move.OVERTAKE -> arrive(answers.pollLast());
             case Move.LOSE -> answers.pollFirst();
             case Move.ASK_AGAIN -> peer.session.askAgain();
+            case Move.SWITCH -> switchTo(1 - source.ref());
+            case Move.MISTRUST -> mistrust();
+            case Move.TICK -> tick();
+            case Move.ACKNOWLEDGE -> Optional.ofNullable(acks.poll()).ifPresent(Runnable::run);
             case Move.AGE -> age();
             case Move.ANSWER_SLOW -> answerEmpty(SLOW_PARTITION);
             case Move.POLL -> poll();
@@ -221,17 +186,72 @@ final class ReadPath {
         }
     }
 
-    private void write(Step.Write write) {
-        Stamp stamp = Stamp.of(++nowMs - write.lateMs(), write.lateMs(), "w");
-        publish(replica.write(new Op(0, MAP, KEYS.get(write.key()), write.edit().at(stamp))));
+    private void toggle(String name, boolean keeps) {
+        mayBeAhead |= name.equals(MAP) && client.open().contains(name);
+        sent.addAll(client.toggle(name, keeps));
+        reads.beginAnew();
     }
 
-    private void publish(List<Change> changes) {
+    private void write(Step.Write write) {
+        Stamp stamp = Stamp.of(++nowMs - write.lateMs(), write.lateMs(), "w");
+        Op op = new Op(0, MAP, KEYS.get(write.key()), write.edit().at(stamp));
+        publish(write.replica(), replicas.get(write.replica()).write(op));
+    }
+
+    private void writeOwn(Step.Own own) {
+        Op op = new Op(++nowMs, MAP, KEYS.get(own.key()), own.edit().at(Stamp.of(nowMs, 0, "w")));
+        client.write(op);
+        mayBeAhead = true;
+        untaken.add(op);
+    }
+
+    private void take(int replica) {
+        Op op = untaken.poll();
+        if (op != null) {
+            isAway = false;
+            boolean isTaken = replicas.get(replica).takes(op);
+            publish(replica, replicas.get(replica).write(op));
+            acks.add(() -> {
+                client.onAnswer(op, isTaken);
+                if (!isTaken) {
+                    reads.beginAnew();
+                }
+                read();
+            });
+        }
+    }
+
+    private void ship(int replica) {
+        publish(replica, replicas.get(replica).follow());
+    }
+
+    private void publish(int replica, List<Change> changes) {
         changes.forEach(change -> atHub.add(() -> {
-            if (change.concerns(wanted)) {
-                gathered.add(SharedDelta.of(change, SessionPeer.OWN));
+            if (replica == source.ref() && change.concerns(wanted)) {
+                gathered.add(SharedDelta.of(change, source));
             }
         }));
+    }
+
+    private void switchTo(int replica) {
+        flush();
+        long epoch = source.epoch() + 1;
+        Source own = SessionPeer.OWN;
+        source = replica == 0
+                ? new Source(own.node(), own.storeId(), own.incarnation(), 0, epoch)
+                : SessionPeer.other(epoch);
+        peer.sources = peer.sources.with(Map.of(PARTITION, Optional.of(source)));
+        if (!wanted.isEmpty()) {
+            peer.session.onSources(peer.sources);
+        }
+    }
+
+    private void mistrust() {
+        if (!atHub.isEmpty()) {
+            atHub.remove().run();
+        }
+        gathered.clear();
+        switchTo(source.ref());
     }
 
     private void tell(int count) {
@@ -248,15 +268,14 @@ final class ReadPath {
         }
     }
 
-    private Optional<PartitionReplica.Command> takeQuestion(int partition) {
-        Optional<SessionPeer.Asked> first =
-                peer.asked.stream().filter(one -> one.partition() == partition).findFirst();
-        first.ifPresent(peer.asked::remove);
-        return first.map(SessionPeer.Asked::question);
-    }
-
     private void answer() {
-        takeQuestion(PARTITION).map(replica::answer).ifPresent(answers::add);
+        peer.asked.stream()
+                .filter(one -> one.partition() == PARTITION)
+                .findFirst()
+                .ifPresent(first -> {
+                    peer.asked.remove(first);
+                    answers.add(replicas.get(first.source().ref()).answer(first.question()));
+                });
     }
 
     private void arrive(@Nullable List<ReadReply> answer) {
@@ -274,12 +293,24 @@ final class ReadPath {
     }
 
     private boolean poll() {
+        if (toClient.isEmpty()) {
+            toClient.addAll(nextFrame());
+        }
+        Optional<Message> next = Optional.ofNullable(toClient.poll());
+        sent.addAll(client.on(next.stream().toList()));
+        read();
+        return next.isPresent();
+    }
+
+    private void read() {
+        WRITTEN.forEach(key -> reads.read(key, client.shown(MAP, key)));
+    }
+
+    private List<Message> nextFrame() {
         while (peer.asked.stream().anyMatch(one -> one.partition() > SLOW_PARTITION)) {
             answerEmpty(SLOW_PARTITION + 1);
         }
-        List<Message> frame = peer.poll();
-        sent.addAll(client.on(frame));
-        return !frame.isEmpty();
+        return peer.poll();
     }
 
     private void send() {
@@ -305,19 +336,38 @@ final class ReadPath {
             answer();
             arrive(answers.pollFirst());
             flow();
-        } while (!answers.isEmpty() || peer.asked.stream().anyMatch(one -> one.partition() == PARTITION));
+        } while (!answers.isEmpty() || isAsked(PARTITION));
     }
 
     private void age() {
-        if (isAway) {
+        shipAll();
+        // An own write so old may bring back what is removed: docs/reliability.md.
+        if (isAway && client.unconfirmed().isEmpty()) {
             tell(Integer.MAX_VALUE);
         } else {
             settle();
         }
-        replica.age(nowMs);
+        reads.age(nowMs);
+        replicas.forEach(replica -> replica.age(nowMs));
+    }
+
+    private void shipAll() {
+        while (replicas.stream().anyMatch(PairedReplica::isBehind)) {
+            ship(0);
+            ship(1);
+        }
     }
 
     private void settle() {
+        while (!untaken.isEmpty()) {
+            take(source.ref());
+        }
+        while (!acks.isEmpty()) {
+            acks.remove().run();
+        }
+        if (mayBeAhead) { // else the replicas may differ, which shows more
+            shipAll();
+        }
         int rounds = 0;
         do {
             assertTrue(++rounds < 100, "it never comes to rest");
@@ -329,8 +379,14 @@ final class ReadPath {
             }
         } while (!sent.isEmpty() || !peer.asked.isEmpty() || peer.session.awaitsAnswers());
         assertEquals(client.open(), client.complete());
+        client.outlast();
+        reads.beginAnew();
         for (String name : client.open()) {
-            assertEquals(replica.cells(name), client.cells(name, PARTITION), name);
+            Map<String, Cell> there = replicas.get(source.ref()).cells(name);
+            Map<String, Cell> here = client.cells(name, PARTITION);
+            KEYS.forEach(key -> assertEquals(there.get(key), here.get(key), name));
+            WRITTEN.forEach(key ->
+                    assertEquals(Optional.ofNullable(there.get(key)), client.shown(name, key), "shown of " + name));
         }
     }
 }
