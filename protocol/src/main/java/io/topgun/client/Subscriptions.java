@@ -167,14 +167,15 @@ final class Subscriptions {
         moveDeferred(chunk.partition());
         find(chunk.subId()).ifPresent(subscription -> {
             Slice slice = subscription.replica.slice(chunk.partition());
+            long frontierMs = chunk.frontierMs().orElse(0);
             // Also before, or what was removed and forgotten would outrank what is there now as another kind.
-            chunk.frontierMs().ifPresent(slice::prune);
+            slice.prune(frontierMs);
             // What came of a selection before this may have left it, and the news of that be still to come.
             boolean isInDoubt =
                     subscription.replica.isSelection() && slice.position().isEmpty() && slice.size() > 0;
             merge(chunk.partition(), chunk.entries(), position);
             if (!chunk.more()) {
-                chunk.frontierMs().ifPresent(slice::prune);
+                slice.prune(frontierMs);
                 if (!subscription.repairs.containsKey(chunk.partition())) {
                     slice.reach(position);
                 }

@@ -67,6 +67,18 @@ class ForgottenRemovalsTest {
         assertEquals(Optional.empty(), replica.visible(KEY));
     }
 
+    @Test
+    void shouldNotForgetItAtThatOfAnotherStoreBehindAChangeThatItsChunkHasOvertaken() {
+        subscriptions.on(new Message.Frontier(PARTITION, 0, 1, FRONTIER_MS));
+        subscriptions.goOffline();
+        subscriptions.goLive();
+        subscriptions.on(new Message.Store(0, 78, 1));
+        List<Entry> entries = List.of(new Entry("m", KEY, REMOVAL));
+        subscriptions.on(new Message.Snapshot(0, PARTITION, 0, 2, false, entries, OptionalLong.empty()));
+        subscriptions.on(new Message.Delta(PARTITION, 0, 1, entries));
+        assertEquals(Optional.of(REMOVAL), replica.confirmedCell(KEY));
+    }
+
     /** The acknowledgement waits for another replica, the digest that stands for the removal does not. */
     @Test
     void shouldShowALaterObjectWhenAnOwnLateRemovalIsAcknowledgedBehindItsDigest() {

@@ -191,10 +191,13 @@ public final class Slice {
         }
     }
 
-    /** Takes from the cells what the frontier has passed. */
+    /** Takes from the cells what the frontier has passed; 0 is that of a store that has none. */
     @SuppressWarnings("ReferenceEquality") // a cell that loses nothing is the same instance
     public void prune(long frontierMs) {
         prunedMs = frontierMs;
+        if (frontierMs == 0) {
+            return;
+        }
         departed.ifPresent(left -> left.prune(frontierMs));
         cells.forEach((key, held) -> {
             Optional<Cell> pruned = held.cell.pruned(frontierMs);
@@ -208,9 +211,7 @@ public final class Slice {
 
     /** The same at the frontier of the last time; a later one of its store may have passed changes that are still to come. */
     public void pruneAgain() {
-        if (prunedMs > 0) {
-            prune(prunedMs);
-        }
+        prune(prunedMs);
     }
 
     /** Digest of all cells. */
@@ -267,7 +268,7 @@ public final class Slice {
         since.clear();
     }
 
-    /** Whether it may be ahead of the store that is read, as another one may have taken these. */
+    /** Whether this client has written to it: another store than the one that is read may have taken that. */
     boolean hasOwnWrites() {
         return hasOwnWrites;
     }
