@@ -102,3 +102,15 @@ it('gets an entry from the chunk of a store that has not heard of its leaving', 
   subscriptions.handle({ type: 'SNAPSHOT', ...chunk });
   expect(replica.get(KEY)).toEqual({ state: 'running' });
 });
+
+it('and from that of a store with which it was compared while it had no position', () => {
+  tell(3, update(3, { state: 'done' }));
+  subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000b2', incarnation: 1 });
+  const digest = { subId: 1, map: NAME, partition, ref: 0, seq: 1, depth: 0 };
+  subscriptions.handle({ type: 'DIGEST', ...digest, digests: new Uint8Array(8) });
+  connect('00000000000000b2');
+  const block = blockOf([{ map: NAME, key: KEY, cell: RUNNING }]);
+  const chunk = { subId: 1, partition, ref: 0, seq: 2, more: false, block };
+  subscriptions.handle({ type: 'SNAPSHOT', ...chunk });
+  expect(replica.get(KEY)).toEqual({ state: 'running' });
+});

@@ -14,6 +14,7 @@ const DEPARTED_MAX = 10_000;
 
 interface Departed {
   readonly cell: Cell;
+  readonly partition: number;
   /** All that the entry was is here, so it may be shown if a write brings it back. */
   readonly isWhole: boolean;
 }
@@ -99,7 +100,11 @@ export class Part {
       return cell;
     }
     cells.delete(key);
-    this.#departed.set(key, { cell, isWhole: isStillWhole(before, cell) });
+    this.#departed.set(key, {
+      cell,
+      partition: partitionOf(key),
+      isWhole: isStillWhole(before, cell),
+    });
     const [oldest = ''] = this.#departed.keys();
     if (this.#departed.size > DEPARTED_MAX) this.#departed.delete(oldest);
     return undefined;
@@ -107,11 +112,9 @@ export class Part {
 
   /** Forgets what the frontier of a partition has passed, as nobody tells what becomes of it. */
   prune(partition: number, frontierMs: number): void {
-    for (const [key, { cell }] of this.#departed) {
-      // The hash last, as it takes longer.
-      if (mayBeForgotten(cell, frontierMs) && partitionOf(key) === partition) {
+    for (const [key, it] of this.#departed) {
+      if (it.partition === partition && mayBeForgotten(it.cell, frontierMs))
         this.#departed.delete(key);
-      }
     }
   }
 }

@@ -39,7 +39,7 @@ export class Receding {
     closeShares(replica.closedShares, cell, this.#writer);
   }
 
-  /** Told before a confirmed cell is replaced by what another replica has. */
+  /** Told before a confirmed cell is replaced by what a replica has that may be behind. */
   keep(
     replica: Replica,
     key: string,

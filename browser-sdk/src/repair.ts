@@ -97,7 +97,7 @@ export class Repair {
     this.#repairs = repairs;
     if (this.#slice.position?.storeId !== position.storeId) {
       // What has left a selection may never have been so in this store.
-      if (this.#slice.position) this.#replica.part?.prune(this.#partition, Infinity);
+      this.#replica.part?.prune(this.#partition, Infinity);
       // It may lack from now on what it had of that.
       this.#slice.position = null;
       this.#isMoving = true;

@@ -8,7 +8,7 @@ export class Slice {
   position: Position | null = null;
   /** Everything behind the position has come on this connection, so deltas may move it. */
   isCaughtUp = false;
-  /** Then it may be ahead of the replica that is read, as another one may have taken these. */
+  /** This client has written to it: another replica than the one that is read may have taken that. */
   hasOwnWrites = false;
   /** The frontier at which it was pruned last. */
   prunedMs = 0;
