@@ -51,9 +51,10 @@ public final class Follower {
         return List.of(subscriptions.add(replica));
     }
 
-    /** Shows an own write. */
+    /** Shows an own write; some name must be open. */
     public void write(Op op) {
-        Replica.Delta delta = op::delta;
+        Replica any = replicas.values().iterator().next();
+        Replica.Delta delta = new PendingOp(op.id(), any, op.key(), stamp -> op.delta(), clock.next(), List.of());
         unconfirmed.put(op, delta);
         map.lay(op.key(), delta);
     }

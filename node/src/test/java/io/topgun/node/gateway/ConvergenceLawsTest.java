@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Once all has come a client has the cells of the replica, in whichever order changes and answers have reached its session: though the
  * replica forgets removals, which does not commute with merging, and though it was read from the sibling before. Until then an application
- * never reads less than it has.
+ * never reads less of the map than it has.
  */
 class ConvergenceLawsTest {
     private static final Step OPEN_MAP = new Step.Toggle(0, false);
@@ -81,10 +81,13 @@ class ConvergenceLawsTest {
             List<Edit> some = edits.stream()
                     .filter(edit -> edit == edits.getFirst() || random.nextBoolean())
                     .toList();
+            // No sender is here that would send an object again as a value.
+            boolean hasValues = some.contains(Edit.SET_VALUE) || some.contains(Edit.REMOVE_VALUE);
+            List<Edit> foreign = hasValues ? EDITS.getLast() : List.of(Edit.SET_EARLIER_AND_UPDATE);
             add(urn, random.nextInt(4, 16), () -> {
                 Edit edit = some.get(random.nextInt(some.size()));
                 int lateMs = random.nextInt(4) < lateOfFour ? random.nextInt(8) : 0;
-                return random.nextInt(4) < ownOfFour && edit != Edit.SET_EARLIER_AND_UPDATE
+                return random.nextInt(4) < ownOfFour && !foreign.contains(edit)
                         ? new Step.Own(random.nextInt(keys), edit)
                         : new Step.Write(random.nextInt(replicas), random.nextInt(keys), edit, lateMs);
             });

@@ -15,10 +15,12 @@ import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.hub.Source;
 import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Cursor;
+import io.topgun.node.partition.LocalReplicas;
 import io.topgun.node.partition.PairedReplica;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.Selections;
+import io.topgun.node.partition.SharedChunk;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Op;
 import java.util.ArrayDeque;
@@ -31,7 +33,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Two replicas, a session and the Java client, the real ones, and between them the queues in which changes and answers overtake each other. */
 final class ReadPath {
@@ -44,7 +45,7 @@ final class ReadPath {
     private static final List<String> KEYS = IntStream.iterate(0, one -> one + 1)
             .mapToObj(one -> "k" + one)
             .filter(key -> Partitions.of(key) == PARTITION)
-            .limit(400)
+            .limit(100)
             .toList();
 
     private static final List<String> WRITTEN = KEYS.subList(0, 2);
@@ -96,12 +97,16 @@ final class ReadPath {
         untaken.addAll(client.unconfirmed());
         sent.addAll(client.reconnect());
         client.on(List.of(new Message.Store(0, SessionPeer.STORE, SessionPeer.INCARNATION)));
-        SessionPeer next = new SessionPeer(4_000, 400, 8);
+        int chunkBytes = nowMs % 2 == 0 ? 100 : 4_000; // several chunks, or room for peeks
+        SessionPeer next = SessionPeer.peeking(4_000, 400, 8, chunkBytes);
         next.sources = next.sources.with(Map.of(PARTITION, Optional.of(source)));
-        next.ends = (of, partition, seq) -> partition == PARTITION
-                ? of.ref() == 0 && seq == replicas.getFirst().seq()
-                : partition != SLOW_PARTITION;
-        next.absent = (of, partition, from) -> partition > SLOW_PARTITION ? List.of(empty(0, partition)) : List.of();
+        LocalReplicas.Live own = replicas.getFirst().live();
+        next.ends = (of, partition, seq) -> isOwn(of, partition) ? own.head().is(seq) : partition > SLOW_PARTITION;
+        next.recent = (of, partition, from) ->
+                isOwn(of, partition) ? own.recent().find(Set.of(MAP), from).map(SharedChunk::chunk) : Optional.empty();
+        next.absent = (of, partition, from) -> isOwn(of, partition)
+                ? own.known(partition, Set.of(MAP), from)
+                : partition > SLOW_PARTITION ? List.of(empty(0, partition)) : List.of();
         next.told = tag -> {
             Set<String> names = Set.copyOf(next.lastWanted);
             atHub.add(() -> {
@@ -113,6 +118,10 @@ final class ReadPath {
         };
         atHub.add(() -> unwant(NAMES));
         return next;
+    }
+
+    private static boolean isOwn(Source of, int partition) {
+        return partition == PARTITION && of.ref() == 0;
     }
 
     private static ReadReply empty(long tag, int partition) {
@@ -133,6 +142,7 @@ final class ReadPath {
     /** Whether a step may do anything now. */
     boolean isPossible(Step step) {
         return switch (step) {
+            case Step.Own own -> !client.open().isEmpty();
             case Step.Take take -> !untaken.isEmpty();
             case Step.Ship ship -> replicas.get(ship.replica()).isBehind();
             case Step.Forget forget -> replicas.get(forget.replica()).isForgetting(forget.beforeMs());
@@ -144,7 +154,6 @@ final class ReadPath {
             case Move.ASK_AGAIN -> peer.session.awaitsAnswers();
             case Move.ACKNOWLEDGE -> !acks.isEmpty();
             case Move.SEND -> !sent.isEmpty();
-            case Move.RECONNECT -> !isAway;
             default -> true;
         };
     }
@@ -154,6 +163,9 @@ final class ReadPath {
     }
 
     void run(Step step) {
+        if (!isPossible(step)) {
+            return;
+        }
         switch (step) {
             case Step.Write write -> write(write);
             case Step.Own own -> writeOwn(own);
@@ -164,18 +176,20 @@ final class ReadPath {
             case Step.Toggle toggle -> toggle(NAMES.get(toggle.name()), toggle.keeps());
             case Step.Tell tell -> tell(tell.count());
             case Move.ANSWER -> answer();
-            case Move.ARRIVE -> arrive(answers.pollFirst());
-            case Move.OVERTAKE -> arrive(answers.pollLast());
-            case Move.LOSE -> answers.pollFirst();
+            case Move.ARRIVE -> answers.removeFirst().forEach(peer.session::onRead);
+            case Move.OVERTAKE -> answers.removeLast().forEach(peer.session::onRead);
+            case Move.LOSE -> answers.removeFirst();
             case Move.ASK_AGAIN -> peer.session.askAgain();
             case Move.SWITCH -> switchTo(1 - source.ref());
             case Move.MISTRUST -> mistrust();
             case Move.TICK -> tick();
-            case Move.ACKNOWLEDGE -> Optional.ofNullable(acks.poll()).ifPresent(Runnable::run);
+            case Move.ACKNOWLEDGE -> acks.remove().run();
             case Move.AGE -> age();
             case Move.ANSWER_SLOW -> answerEmpty(SLOW_PARTITION);
             case Move.POLL -> poll();
             case Move.SEND -> send();
+            case Move.FILL_LINK -> peer.fillLink();
+            case Move.DRAIN_LINK -> peer.drainLink();
             case Move.STALL -> peer.session.onSocketFull();
             case Move.RECONNECT -> peer = connect();
             case Move.FLOW -> {
@@ -206,19 +220,17 @@ final class ReadPath {
     }
 
     private void take(int replica) {
-        Op op = untaken.poll();
-        if (op != null) {
-            isAway = false;
-            boolean isTaken = replicas.get(replica).takes(op);
-            publish(replica, replicas.get(replica).write(op));
-            acks.add(() -> {
-                client.onAnswer(op, isTaken);
-                if (!isTaken) {
-                    reads.beginAnew();
-                }
-                read();
-            });
-        }
+        Op op = untaken.remove();
+        isAway = false;
+        boolean isTaken = replicas.get(replica).takes(op);
+        publish(replica, replicas.get(replica).write(op));
+        acks.add(() -> {
+            client.onAnswer(op, isTaken);
+            if (!isTaken) {
+                reads.beginAnew();
+            }
+            read();
+        });
     }
 
     private void ship(int replica) {
@@ -278,12 +290,6 @@ final class ReadPath {
                 });
     }
 
-    private void arrive(@Nullable List<ReadReply> answer) {
-        if (answer != null) {
-            answer.forEach(peer.session::onRead);
-        }
-    }
-
     /** Of the partitions from this one on. */
     private void answerEmpty(int first) {
         List<SessionPeer.Asked> some = new ArrayList<>();
@@ -334,7 +340,7 @@ final class ReadPath {
     private void drain() {
         do {
             answer();
-            arrive(answers.pollFirst());
+            run(Move.ARRIVE);
             flow();
         } while (!answers.isEmpty() || isAsked(PARTITION));
     }
@@ -368,6 +374,7 @@ final class ReadPath {
         if (mayBeAhead) { // else the replicas may differ, which shows more
             shipAll();
         }
+        peer.drainLink();
         int rounds = 0;
         do {
             assertTrue(++rounds < 100, "it never comes to rest");
@@ -379,6 +386,7 @@ final class ReadPath {
             }
         } while (!sent.isEmpty() || !peer.asked.isEmpty() || peer.session.awaitsAnswers());
         assertEquals(client.open(), client.complete());
+        mayBeAhead = false;
         client.outlast();
         reads.beginAnew();
         for (String name : client.open()) {

@@ -45,6 +45,9 @@ sealed interface Step {
         SEND,
         /** The socket takes no more for now. */
         STALL,
+        /** The link to the client carries no more, and changes wait for it. */
+        FILL_LINK,
+        DRAIN_LINK,
         /** What is on its way is lost, and the client connects anew. */
         RECONNECT,
         /** All comes that does not wait for an answer. */

@@ -19,6 +19,8 @@ public final class PairedReplica {
     private final SelectedChanges selected;
     private final Queue<List<Entry>> fromSibling;
     private final Queue<List<Entry>> toSibling;
+    private final Head head = new Head();
+    private final RecentAnswers recent = new RecentAnswers();
     private long oldMs;
 
     private PairedReplica(
@@ -52,7 +54,9 @@ public final class PairedReplica {
     public List<Change> follow() {
         List<Change> changes = new ArrayList<>();
         if (isBehind()) {
-            for (List<Entry> effects : state.arrive(fromSibling.remove(), false).changes()) {
+            List<List<Entry>> news = state.arrive(fromSibling.remove(), false).changes();
+            for (List<Entry> effects :
+                    news.isEmpty() ? List.of(List.<Entry>of()) : news) { // then only the position is kept
                 changes.addAll(apply(new Event.Shipped(LogPosition.START, effects, BlockCodec.toBytes(effects))));
             }
         }
@@ -85,7 +89,10 @@ public final class PairedReplica {
         if (!event.entries().isEmpty()) {
             toSibling.add(event.entries());
         }
-        return selected.changes(partition, selected.apply(state, event), List.of(event), oldMs);
+        selected.apply(state, event);
+        head.moveTo(state);
+        recent.clear();
+        return selected.changes(partition, state, List.of(event), oldMs);
     }
 
     /** What it answers now. */
@@ -93,7 +100,10 @@ public final class PairedReplica {
         Reader reader = new Reader(partition, state);
         List<ReadReply> replies = new ArrayList<>();
         switch (question) {
-            case PartitionReplica.Read read -> reader.read(read, replies::add);
+            case PartitionReplica.Read read -> {
+                reader.read(read, replies::add);
+                replies.forEach(reply -> recent.told(read, reply));
+            }
             case PartitionReplica.ReadDigests read -> replies.add(reader.digests(read));
             case PartitionReplica.ReadBuckets read -> replies.add(reader.buckets(read));
             case PartitionReplica.ReadKeys read -> replies.add(reader.keys(read));
@@ -103,9 +113,10 @@ public final class PairedReplica {
         return replies;
     }
 
-    /** Number of its last change. */
-    public long seq() {
-        return state.seq();
+    /** What the sessions of its node know without a question; it has no inbox and no address. */
+    @SuppressWarnings("NullAway")
+    public LocalReplicas.Live live() {
+        return new LocalReplicas.Live(null, null, head, recent);
     }
 
     /** What it has under the name of a map or of a selection. */
