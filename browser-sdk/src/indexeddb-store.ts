@@ -45,17 +45,7 @@ export class IndexedDbStore implements Store {
   async open(onDeleted: (isLost?: boolean) => void = () => {}): Promise<number> {
     this.#users++;
     this.#onDeleted.push(onDeleted);
-    const clockMs = await inTime(this.#read<number | undefined>(META, (meta) => meta.get(CLOCK)));
-    for (const key of this.#leftKeys()) {
-      try {
-        await this.append(JSON.parse(localStorage.getItem(key) ?? '[]', withBytes));
-      } catch (error) {
-        // What has no room may have it when a later page opens; what is broken never will.
-        if (!/^(Syntax|Type|Data)Error$/.test((error as Error).name)) continue;
-      }
-      localStorage.removeItem(key);
-    }
-    return clockMs ?? 0;
+    return (await inTime(this.#read<number | undefined>(META, (meta) => meta.get(CLOCK)))) ?? 0;
   }
 
   async append(ops: readonly StoredOp[]): Promise<void> {
@@ -91,7 +81,7 @@ export class IndexedDbStore implements Store {
     }
   }
 
-  /** A transaction that waits for another one is lost with its page: what it holds is left where the next page finds it. */
+  /** A transaction that waits for another one is lost with its page: what it holds is left where other pages find it. */
   leave(): void {
     for (const ops of this.#storing) {
       this.#storing.delete(ops);
@@ -114,7 +104,17 @@ export class IndexedDbStore implements Store {
     return `${first?.writer} ${first?.id} ${this.#name}`;
   }
 
+  /** First it stores what pages have left: done later, that could bring back an operation which has been stamped anew and sent. */
   async writers(): Promise<readonly string[]> {
+    for (const key of this.#leftKeys()) {
+      try {
+        await this.append(JSON.parse(localStorage.getItem(key) ?? '[]', withBytes));
+      } catch (error) {
+        // What has no room may have it the next time; what is broken never will.
+        if (!/^(Syntax|Type|Data)Error$/.test((error as Error).name)) continue;
+      }
+      localStorage.removeItem(key);
+    }
     const keys = await this.#hurry(this.#read(OUTBOX, (outbox) => outbox.getAllKeys()));
     return [...new Set(keys.map((key) => (key as Key)[0]))];
   }

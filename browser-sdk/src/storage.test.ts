@@ -212,9 +212,9 @@ describe('a page that goes while it stores a write', () => {
     vi.unstubAllGlobals();
   });
 
-  it('leaves it where the next one finds it', async () => {
-    const before = new IndexedDbStore('left');
-    await before.open();
+  it('leaves it where another one finds it, though that was open before', async () => {
+    const [before, after] = [new IndexedDbStore('left'), new IndexedDbStore('left')];
+    await Promise.all([before.open(), after.open()]);
     const storing = before.append([op]);
     before.leave();
     const left = { ...kept };
@@ -223,8 +223,7 @@ describe('a page that goes while it stores a write', () => {
     Object.assign(kept, left);
     await before.commit({ slices: [], settled: [op], clockMs: 0 });
     expect(await before.readOps('w')).toEqual([]);
-    const after = new IndexedDbStore('left');
-    await after.open();
+    expect(await after.writers()).toEqual(['w']);
     expect(await after.readOps('w')).toEqual([op]);
     expect(Object.keys(kept)).toEqual([]);
     await Promise.all([before.close(), after.close()]);
@@ -310,10 +309,11 @@ describe('a page that goes while it stores a write', () => {
     for (const [i, text] of left.entries()) kept.setItem(`w ${i} full`, text);
     const full = new Full('full');
     await full.open();
+    expect(await full.writers()).toEqual([]);
     expect(Object.keys(kept)).toEqual(['w 0 full']);
     const after = new IndexedDbStore('full');
     await after.open();
-    expect(await after.readOps('w')).toEqual([op]);
+    expect(await after.writers()).toEqual(['w']);
     expect(Object.keys(kept)).toEqual([]);
     await Promise.all([full.close(), after.close()]);
   });

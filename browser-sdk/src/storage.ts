@@ -54,7 +54,7 @@ export class Storage {
 
   /**
    * Finds writers that are gone, as closed tabs, and has their operations taken over. `isAgain` looks at those that it found before, too:
-   * a tab that was frozen writes on, and what a closed one left in another way is stored by the next that opens.
+   * a tab that was frozen writes on, and what a closed one left in another way may come late.
    */
   async adoptFrom(
     adopt: (store: Store, writer: string, isLeased?: boolean) => Promise<void>,
