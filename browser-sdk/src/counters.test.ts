@@ -79,7 +79,7 @@ describe('a counter', () => {
     );
     counters.add('page', 2);
     expect(await again).toMatchObject({ ok: true });
-    expect([counters.get('page'), sent().at(-1)?.plus]).toEqual([7, 7]);
+    expect([counters.get('page'), sent().at(-1)?.plus]).toEqual([7, 2]);
   });
 
   it('begins another share well before others fold this one', async () => {
@@ -134,7 +134,7 @@ describe('a counter', () => {
     peer.script = () => null;
     await counters.add('page', 2).server;
     expect(counters.get('page')).toBe(3);
-    expect(sent().map(({ plus }) => plus)).toEqual([1, 6, 3]);
+    expect(sent().map(({ plus }) => plus)).toEqual([1, 6, 2]);
   });
 
   it.each([0, 1.5, Number.NaN, 2 ** 53])('does not count by %d', async (by) => {

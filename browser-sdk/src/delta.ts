@@ -5,7 +5,7 @@ import { fieldsCell, objectOf } from './fields-cell.ts';
 import { FOREVER, type Life } from './life.ts';
 import { isKey, type Limits } from './limits.ts';
 import { identityOf, type OrCell, orCell } from './or-cell.ts';
-import { COUNTER_MAX, compareStamps, nameOf as nameOfStamp, type Stamp } from './stamp.ts';
+import { COUNTER_MAX, compareStamps, type Stamp } from './stamp.ts';
 import { compareText } from './text.ts';
 import { isPlainObject, normalize, type Value } from './value.ts';
 import { type ValueCell, valueCell } from './value-cell.ts';
@@ -17,6 +17,12 @@ export interface PendingDelta {
   /** Of an operation that this client is to send; else 0, or none. */
   readonly id?: number;
   readonly isQuiet?: boolean;
+  /** What it adds to its share of a counter. */
+  readonly by?: number;
+  /** Another page has made it. */
+  readonly isAdopted?: boolean;
+  /** Some node has it. */
+  readonly isTaken?: boolean;
 }
 
 /*
@@ -120,31 +126,28 @@ export function removeDelta(
 /** A writer's clock and others' may differ by less than this, so it begins another share so much earlier. */
 const SHARE_MARGIN_MS = 3_600_000;
 
-/** What this writer has counted, `by` included: goes on with its own share while that is young and not closed. */
+/** What this writer has counted, `by` included: goes on with the share of its `last` addition while that is young. */
 export function countDelta(
-  cell: CounterCell | undefined,
+  cell: Cell | undefined,
+  last: Cell | undefined,
   by: number,
   stamp: Stamp,
   limits: Limits,
-  closed: ReadonlySet<string>,
 ): CounterCell {
   if (!Number.isSafeInteger(by) || by === 0)
     throw invalidValue('to count takes a whole number, not 0');
-  const shares = cell?.shares ?? [];
-  const fromMs = stamp.ms - (SHARE_MS - SHARE_MARGIN_MS);
-  const own = shares.findLast(
-    (it) =>
-      it.stamp.writer === stamp.writer &&
-      it.stamp.ms > fromMs &&
-      !closed.has(nameOfStamp(it.stamp)),
-  );
-  if (own === undefined && shares.length >= limits.sharesMax) {
+  const own = sharesIn(last).find((it) => it.stamp.ms > stamp.ms - (SHARE_MS - SHARE_MARGIN_MS));
+  if (!own && sharesIn(cell).length >= limits.sharesMax) {
     throw new TopGunError('TOO_MANY_FIELDS', 'too many have counted here');
   }
   const share = counted(own ?? { stamp, plus: 0, minus: 0 }, by);
   if (Math.max(share.plus, share.minus) > Number.MAX_SAFE_INTEGER)
     throw invalidValue('2^53 is too far');
   return counterCell(null, [share]);
+}
+
+function sharesIn(cell: Cell | undefined): readonly Share[] {
+  return cell?.kind === 'counter' ? cell.shares : [];
 }
 
 /** Touches an entry, also one that has gone idle meanwhile; null if there is none that can. */

@@ -12,10 +12,8 @@ export function liveCounters(replica: () => Replica, writes: Writes): LiveCounte
       writes.submit(
         replica(),
         key,
-        (stamp, limits, cell) => {
-          const counter = cell?.kind === 'counter' ? cell : undefined;
-          return countDelta(counter, by, stamp, limits, replica().closedShares);
-        },
+        (stamp, limits, cell) =>
+          countDelta(cell, replica().counted.get(key)?.cell, by, stamp, limits),
         by,
       ),
   });

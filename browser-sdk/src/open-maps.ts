@@ -10,7 +10,6 @@ import type { OtherTabs } from './other-tabs.ts';
 import { Replica } from './replica.ts';
 import { mapOf, wantedOf } from './selection.ts';
 import type { Sender } from './sender.ts';
-import { closeShares } from './shares.ts';
 import type { Store } from './store.ts';
 import type { Subscriptions } from './subscriptions.ts';
 import type { Writes } from './writes.ts';
@@ -44,7 +43,6 @@ export class OpenMaps {
   readonly #leaving: Map<string, number | undefined> = new Map();
   /** What was let go of, until it is saved. */
   readonly #saving: Map<string, Promise<unknown>> = new Map();
-  readonly #closedShares: Set<string> = new Set();
 
   constructor(settings: OpenMapsSettings) {
     this.#settings = settings;
@@ -113,17 +111,15 @@ export class OpenMaps {
   }
 
   #letGo(replica: Replica): void {
-    const { clock, subscriptions, checkpoints } = this.#settings;
+    const { subscriptions, checkpoints } = this.#settings;
     const { name } = replica;
     subscriptions.remove(replica);
     // Its handle may be given an empty one, which who waits would take for all that the server has.
     replica.synced = new Deferred();
     this.#replicas.delete(name);
     this.#handles.delete(replica);
-    // What is loaded later may be less than was counted.
-    for (const { cells } of replica.kind === 'counters' ? replica.slices : []) {
-      for (const [, cell] of cells) closeShares(this.#closedShares, cell, clock.writer);
-    }
+    // What is added by its handle from now on does not come to it.
+    replica.counted.clear();
     const saved: Promise<unknown> = checkpoints
       .saveLast(replica)
       .then(() => this.#saving.get(name) === saved && this.#saving.delete(name));
@@ -147,7 +143,6 @@ export class OpenMaps {
       kind,
       () => clock.nowMs(),
       touched,
-      this.#closedShares,
       (map) => this.of(map),
     );
     this.#replicas.set(name, replica);

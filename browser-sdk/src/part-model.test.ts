@@ -58,7 +58,6 @@ class Grid {
         'map',
         () => this.#nowMs,
         () => {},
-        new Set(),
         () => this.readers.map((reader) => reader.replica),
       );
       return { replica, wanted: [['list', list]], changes: [], chunks: [] };

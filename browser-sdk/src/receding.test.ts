@@ -4,7 +4,7 @@ import { blockOf } from './block-codec.ts';
 import { type Cell, merge } from './cell.ts';
 import { HybridClock } from './clock.ts';
 import { counterCell } from './counter-cell.ts';
-import { addDelta, countDelta, setDelta, updateDelta } from './delta.ts';
+import { addDelta, setDelta, updateDelta } from './delta.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import type { MapKind } from './map-kind.ts';
@@ -178,33 +178,6 @@ describe('what a client was shown and the next replica does not have yet', () =>
   it('is not shown if it is the same replica, which knows better', async () => {
     await move('map', value(2, NEW), undefined, 0);
     expect(replica.get(KEY)).toBeUndefined();
-  });
-});
-
-describe('what is added to a counter of which the replica has less', () => {
-  const add = (ms: number): Cell => {
-    const cell = replica.cell(KEY);
-    const { closedShares } = replica;
-    if (cell?.kind !== 'counter') throw new Error('no counter');
-    return countDelta(cell, 1, at(ms, 'me'), DEFAULT_LIMITS, closedShares);
-  };
-
-  it.each([
-    ['another one', 1],
-    ['the one that was read, while another one took the count', 0],
-  ])('counts beside all that was counted before, if it is %s', async (_, store) => {
-    await move('counters', share(5), share(4), store);
-    await vi.advanceTimersByTimeAsync(10_000);
-    const one = add(NEW + 1);
-    catchUp(one);
-    const two = add(NEW + 2);
-    const elsewhere = [share(5), one, two].reduce(merge);
-    expect(elsewhere).toEqual(
-      counterCell(null, [
-        { stamp: at(NEW, 'me'), plus: 5, minus: 0 },
-        { stamp: at(NEW + 1, 'me'), plus: 2, minus: 0 },
-      ]),
-    );
   });
 });
 

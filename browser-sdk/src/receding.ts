@@ -2,7 +2,6 @@ import type { Cell } from './cell.ts';
 import type { PendingDelta } from './delta.ts';
 import { join } from './join.ts';
 import type { Replica } from './replica.ts';
-import { closeShares } from './shares.ts';
 
 /** Long enough for the replicas of a partition to bring each other up to date. */
 const SHOWN_FOR_MS = 10_000;
@@ -23,21 +22,10 @@ interface Shown {
 export class Receding {
   /** Changes wait at the server, and it may be among them. */
   lags = false;
-  readonly #writer: string;
   /** The oldest first. */
   readonly #shown: Set<Shown> = new Set();
   /** Set for as long as something is shown, also in a pause. */
   #timer: ReturnType<typeof setTimeout> | undefined;
-
-  constructor(writer: string) {
-    this.#writer = writer;
-  }
-
-  /** Told before a confirmed cell is replaced: to add to less of a share than others have would count nothing there. */
-  closeShares(replica: Replica, cell: Cell | undefined, by: Cell | undefined): void {
-    if (cell?.kind !== 'counter' || isIn(cell, by)) return;
-    closeShares(replica.closedShares, cell, this.#writer);
-  }
 
   /** Told before a confirmed cell is replaced by what a replica has that may be behind. */
   keep(
@@ -47,7 +35,7 @@ export class Receding {
     by: Cell | undefined,
     frontierMs: number,
   ): void {
-    if (!cell || isIn(cell, by) || mayBeForgotten(cell, frontierMs)) return;
+    if (!cell || (by && join(by, cell) === by) || mayBeForgotten(cell, frontierMs)) return;
     const delta = { cell };
     replica.addPending(key, delta);
     this.#shown.add({ replica, key, delta, untilMs: performance.now() + SHOWN_FOR_MS });
@@ -74,10 +62,6 @@ export class Receding {
     this.#timer =
       next && setTimeout(() => this.#drop(), Math.min(next.untilMs - nowMs, SHOWN_FOR_MS));
   }
-}
-
-function isIn(cell: Cell, other: Cell | undefined): boolean {
-  return other !== undefined && join(other, cell) === other;
 }
 
 /** Whether all of it is so old that a server may have removed and forgotten it. */

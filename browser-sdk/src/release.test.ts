@@ -1,10 +1,12 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
+import type { LiveCounters } from './api.ts';
+import { encodeBlock } from './block-codec.ts';
 import type { CounterCell } from './counter-cell.ts';
 import { Deferred } from './deferred.ts';
 import { MemoryStore } from './memory-store.ts';
-import { Replica } from './replica.ts';
+import { partitionOf } from './partition.ts';
 import { nameOf } from './stamp.ts';
 import type { Checkpoint } from './store.ts';
 
@@ -174,27 +176,27 @@ describe('a map that is let go of', () => {
     const client = await live(connect());
     const visits = client.getCounters('visits');
     await visits.add('home').server;
-    client.release('visits');
+    await until('it is let go of', () => !client.release('visits'));
     for (const by of [10, 100]) await visits.add('home', by).server;
     expect(counted()).toBe(111);
   });
 
-  it('is remembered by its shares for a day, and no longer', async () => {
-    let passedMs = 0;
-    const now = (): number => Date.now() + passedMs;
-    peer.serverMs = now;
-    const cell = vi.spyOn(Replica.prototype, 'cell');
-    onTestFinished(() => cell.mockRestore());
-    const client = await live(connect({ now }));
-    for (const hours of [0, 20, 40]) {
-      passedMs = hours * 3_600_000;
-      await client.getCounters('visits').add('home').server;
+  it('while it is loaded counts all the same, though another tab has stored its share', async () => {
+    const storage = new MemoryStore();
+    const client = await live(connect({ storage }));
+    const openAndRelease = async (): Promise<LiveCounters> => {
+      const visits = client.getCounters('visits');
       client.release('visits');
-      await until('it is let go of', () => !client.release('visits'));
-    }
-    const shares = peer.operations.flatMap((op) => (op.cell as CounterCell).shares);
-    const { closedShares } = cell.mock.contexts[0] as Replica;
-    expect([...closedShares]).toEqual(shares.slice(1).map(({ stamp }) => nameOf(stamp)));
+      await visits.loaded;
+      return visits;
+    };
+    await (await openAndRelease()).add('home').server;
+    const block = encodeBlock(peer.operations);
+    const slices = [{ map: 'visits', partition: partitionOf('home'), position: null, block }];
+    await storage.commit({ slices, settled: [], clockMs: 0 });
+    const visits = await openAndRelease();
+    for (const by of [10, 100]) await visits.add('home', by).server;
+    expect(counted()).toBe(111);
   });
 
   it('counts on without losing what its storage did not take', async () => {

@@ -291,8 +291,6 @@ export class Repair {
     const live = this.#since.get(key);
     const now = live ? join(cell, live) : cell;
     const before = this.#slice.cells.get(key);
-    // Also for the same replica: another one may have taken what was counted.
-    this.#receding.closeShares(this.#replica, before, now);
     // What a selection has no more was changed most of the time, of which there is no sign.
     if ((this.#isMoving || this.#slice.hasOwnWrites) && (now || !this.#replica.part)) {
       this.#receding.keep(this.#replica, key, before, now, this.#frontierMs);

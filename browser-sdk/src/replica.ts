@@ -32,8 +32,8 @@ export class Replica {
   readonly slices: readonly Slice[] = Array.from({ length: PARTITIONS }, () => new Slice());
   /** Partitions with cells that are not saved. */
   readonly dirty: PartitionSet = new PartitionSet();
-  /** Names of own shares of counters that are not to be added to, as less of them may be here than was counted. */
-  readonly closedShares: Set<string>;
+  /** What this page has added last to each counter, unless it was refused. A cell may have less of its share. */
+  readonly counted: Map<string, PendingDelta> = new Map();
   readonly expiries: Expiries = new Expiries();
   readonly nowMs: () => number;
   readonly loaded: Deferred = new Deferred();
@@ -63,7 +63,6 @@ export class Replica {
     kind: MapKind,
     now: () => number,
     onTouched: (replica: Replica) => void,
-    closedShares: Set<string> = new Set(),
     siblings: (map: string) => Iterable<Replica> = () => [this],
   ) {
     this.name = name;
@@ -73,7 +72,6 @@ export class Replica {
     this.kind = kind;
     this.nowMs = now;
     this.#onTouched = onTouched;
-    this.closedShares = closedShares;
   }
 
   /** The cell as this client sees it, pending writes included. Of a selection also one that is not selected, if it is known. */
@@ -128,6 +126,7 @@ export class Replica {
   addPending(key: string, delta: PendingDelta): boolean {
     const before = this.#cellIn(partitionOf(key), key);
     this.#pending.set(key, (this.#pending.get(key) ?? new Set<PendingDelta>()).add(delta));
+    if (delta.by && !delta.isAdopted) this.counted.set(key, delta);
     const isAll = before?.kind === delta.cell.kind && before !== this.part?.departed(key);
     // Of one that comes into a selection another one knows what others have changed.
     const enters = isAll && !this.#isOurs(before) && this.#isOurs(overlay(before, delta.cell));
@@ -140,6 +139,7 @@ export class Replica {
     const deltas = this.#pending.get(key);
     const wasThere = !!deltas?.delete(delta);
     if (!deltas?.size) this.#pending.delete(key);
+    if (this.counted.get(key) === delta && !delta.isTaken) this.counted.delete(key);
     return wasThere;
   }
 

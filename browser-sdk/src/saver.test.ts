@@ -47,7 +47,7 @@ it('tries again what the storage did not take, though nothing else is written, u
 });
 
 it('what another tab has confirmed is saved here before it leaves the outbox', () => {
-  const replica = new Replica('numbers', 'map', Date.now, () => {}, new Set());
+  const replica = new Replica('numbers', 'map', Date.now, () => {});
   replica.setStatus('local');
   const settled: PendingOp[] = [];
   const strays = new Strays(

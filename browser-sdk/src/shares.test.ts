@@ -27,6 +27,7 @@ async function countsOnce(ends: Ends, numRuns: number): Promise<void> {
       for (const it of actions) await bench.run(it);
       await bench.run({ type: 'turnClock', aheadMs: 0 });
       await bench.run({ type: 'turnServerClock', aheadMs: 0 });
+      await bench.run({ type: 'break', takesFirst: false });
       await bench.run({ type: 'connect' });
       for (let round = 0; bench.outboxSize > 0; round++) {
         expect(round).toBeLessThan(500);

@@ -1,5 +1,4 @@
-import type { Cell } from './cell.ts';
-import { counted, counterCell, SHARE_MS, type Share, type Sums, ZERO } from './counter-cell.ts';
+import { counted, counterCell, type Share, type Sums, ZERO } from './counter-cell.ts';
 import type { PendingOp } from './outbox.ts';
 import { nameOf, type Stamp } from './stamp.ts';
 
@@ -16,22 +15,6 @@ export function sharesOf(
   const names: Set<string> = new Set();
   for (const op of ops) if (op.by !== 0 && isMeant(op)) names.add(nameOf(op.stamp));
   return names;
-}
-
-/**
- * Has a writer add no more to its shares in a confirmed cell. Forgets the names that were closed first while they are a day older than one of
- * these: the clock never goes back behind what is confirmed, so nothing is added to them anyway.
- */
-export function closeShares(closed: Set<string>, cell: Cell, writer: string): void {
-  if (cell.kind !== 'counter') return;
-  for (const { stamp } of cell.shares) {
-    if (stamp.writer !== writer) continue;
-    for (const name of closed.add(nameOf(stamp))) {
-      // A name begins with its ms.
-      if (Number.parseFloat(name) > stamp.ms - SHARE_MS) break;
-      closed.delete(name);
-    }
-  }
 }
 
 /** The operations that are contained in those that were accepted, and so are accepted with them. */

@@ -44,7 +44,7 @@ export class Subscriptions {
   readonly #clock: HybridClock;
   readonly #send: (messages: readonly Message[]) => void;
   readonly #plan: RepairPlan;
-  readonly #receding: Receding;
+  readonly #receding: Receding = new Receding();
   readonly #subscriptions: Map<number, Subscription> = new Map();
   readonly #byMap: Map<string, Subscription> = new Map();
   /** The stores that this connection has named. */
@@ -61,7 +61,6 @@ export class Subscriptions {
     this.#clock = clock;
     this.#send = send;
     this.#plan = plan;
-    this.#receding = new Receding(clock.writer);
   }
 
   /** Takes in a replica whose kept cells are loaded. */

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import { lifeOf, restamp } from './cell.ts';
+import type { CounterCell } from './counter-cell.ts';
 import { FOREVER } from './life.ts';
 import { MemoryStore } from './memory-store.ts';
 import { valueCell } from './value-cell.ts';
@@ -266,4 +267,21 @@ it('keeps the end of a life that an update has taken over under a stamp from beh
     (ms) => ms,
   );
   expect(lifeOf(corrected).expiresMs).toBe(HOUR + 600_000);
+});
+
+it('adds nothing to a share that it has taken over and stamped anew', async () => {
+  const storage = new MemoryStore();
+  const before = connect({ storage, now: () => Date.now() + HOUR });
+  before.connection.pause();
+  await before.getCounters('visits').add('home').local;
+  await before.close();
+  peer.script = (message) =>
+    message.type === 'OPS' && peer.operations.length === 1
+      ? [peer.refuse(message, 'FUTURE_STAMP')]
+      : null;
+  const visits = connect({ storage }).getCounters('visits');
+  await until('it is sent again', () => peer.operations.length === 2);
+  await visits.add('home', 10).server;
+  const shares = peer.operations.flatMap(({ cell }) => (cell as CounterCell).shares);
+  expect(shares.map(({ plus }) => plus)).toEqual([1, 1, 10]);
 });

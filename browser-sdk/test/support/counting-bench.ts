@@ -26,6 +26,7 @@ export type Action =
   | { readonly type: 'answer'; readonly fates: readonly Fate[] }
   | { readonly type: 'break'; readonly takesFirst: boolean }
   | { readonly type: 'connect' }
+  | { readonly type: 'lag' }
   | { readonly type: 'reload' }
   | { readonly type: 'turnClock'; readonly aheadMs: number }
   | { readonly type: 'turnServerClock'; readonly aheadMs: number }
@@ -55,6 +56,7 @@ export class CountingBench {
   /** What was sent and not answered, by frames. */
   #frames: Op[][] = [];
   #cell: Cell | undefined;
+  #first: Cell | undefined;
   /** The sum of what was added and not refused. */
   wanted = 0;
   #isLive = false;
@@ -97,6 +99,10 @@ export class CountingBench {
         break;
       case 'connect':
         this.#connect();
+        break;
+      case 'lag':
+        // As behind a comparison with a replica that has only the first addition.
+        this.#client.replica.put(partitionOf('k'), 'k', this.#first);
         break;
       case 'reload':
         await this.#reload();
@@ -164,6 +170,7 @@ export class CountingBench {
   }
 
   #take(op: Op): void {
+    this.#first ??= op.cell;
     this.#cell = this.#cell === undefined ? op.cell : merge(this.#cell, op.cell);
   }
 
@@ -261,6 +268,7 @@ export const action: fc.Arbitrary<Action> = fc.oneof(
     arbitrary: fc.record({ type: fc.constant('break' as const), takesFirst: fc.boolean() }),
   },
   { weight: 3, arbitrary: fc.constant<Action>({ type: 'connect' }) },
+  { weight: 2, arbitrary: fc.constant<Action>({ type: 'lag' }) },
   { weight: 1, arbitrary: fc.constant<Action>({ type: 'reload' }) },
   {
     weight: 2,
