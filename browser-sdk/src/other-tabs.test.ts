@@ -6,6 +6,7 @@ import { merge, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
 import type { TopGunClient } from './client.ts';
 import { IndexedDbStore } from './indexeddb-store.ts';
+import { takeLease } from './lease.ts';
 import { FOREVER } from './life.ts';
 import { partitionOf } from './partition.ts';
 import type { StoredOp } from './store.ts';
@@ -15,6 +16,11 @@ import { valueCell } from './value-cell.ts';
 /** Another key of the same partition. */
 function keyBeside(key: string): string {
   for (let i = 0; ; i++) if (partitionOf(`${i}`) === partitionOf(key)) return `${i}`;
+}
+
+function writeOfAnother(key: string, id: number): StoredOp {
+  const cell = encodeCanonical(key, valueCell({ ms: 1, counter: 0, writer: 'other' }, 1, FOREVER));
+  return { writer: 'other', id, map: 'numbers', key, cell, at: 1 };
 }
 
 interface City {
@@ -46,11 +52,7 @@ describe('tabs of one browser', () => {
     await numbers.loaded;
     const other = new BroadcastChannel(`topgun ${peer.url}  1`);
     onTestFinished(() => other.close());
-    const cell = encodeCanonical(
-      'a',
-      valueCell({ ms: 1, counter: 0, writer: 'other' }, 1, FOREVER),
-    );
-    const op: StoredOp = { writer: 'other', id: 1, map: 'numbers', key: 'a', cell, at: 1 };
+    const op = writeOfAnother('a', 1);
     other.postMessage({ isNew: false, ops: [op, op], settled: [] });
     await until('it is shown', () => numbers.has('a'));
     other.postMessage({ isNew: false, ops: [], settled: [{ ...op, isConfirmed: false }] });
@@ -146,6 +148,31 @@ describe('tabs of one browser', () => {
     await live(openTab());
     await until('it is taken back', () => !seen.has('a'));
   });
+
+  it.each([
+    ['is gone', undefined],
+    ['is kept as done', true],
+  ])(
+    'take back a write whose end they have not heard of, once its record %s',
+    async (_, isDone) => {
+      const name = `topgun ${peer.url} `;
+      const [store, other] = [new IndexedDbStore(name), new BroadcastChannel(`${name} 1`)];
+      const endLease = await takeLease(`${name} other`);
+      onTestFinished(async () => {
+        endLease?.();
+        other.close();
+        await store.close();
+      });
+      const numbers = (await live(openTab())).getMap<number>('numbers');
+      await Promise.all([numbers.loaded, store.open()]);
+      const [settled, unsent] = [writeOfAnother('settled', 1), writeOfAnother('unsent', 2)];
+      await store.append(isDone ? [{ ...settled, isDone }, unsent] : [unsent]);
+      other.postMessage({ isNew: false, ops: [settled, unsent], settled: [] });
+      await until('both are shown', () => numbers.size === 2);
+      await until('one is taken back', () => !numbers.has('settled'), 10_000);
+      expect(numbers.has('unsent')).toBe(true);
+    },
+  );
 
   it('see what one has sent for a map that it has not open, while it stays', async () => {
     const gone = openOfflineTab();

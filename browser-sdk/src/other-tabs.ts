@@ -6,7 +6,7 @@ import { rollBack, show } from './overlay.ts';
 import { partitionOf } from './partition.ts';
 import type { Replica } from './replica.ts';
 import { areSame } from './stamped.ts';
-import { keyOf, type OpName, type StoredOp } from './store.ts';
+import { keyOf, type OpName, type Store, type StoredOp } from './store.ts';
 import { pendingOf, storedOf } from './stored-op.ts';
 
 interface Settled extends OpName {
@@ -88,6 +88,18 @@ export class OtherTabs {
   /** What is shown here under these names; also of what this tab has taken over since. */
   shownOf(names: readonly OpName[]): PendingOp[] {
     return names.flatMap((name) => this.#shown.get(keyOf(name)) ?? []);
+  }
+
+  /**
+   * Takes back what nobody is to send any more. That it is settled is not said by a page that goes just then, and not heard by one
+   * that a debugger holds.
+   */
+  async review(store: Store): Promise<void> {
+    const names = new Map(Array.from(this.#shown, ([key, { name }]) => [key, name]));
+    for (const writer of new Set(Array.from(names.values(), (name) => name.writer))) {
+      for (const op of await store.readOps(writer)) if (!op.isDone) names.delete(keyOf(op));
+    }
+    this.#takeBack([...names.values()]);
   }
 
   #say(word: Partial<Word>): void {
