@@ -34,7 +34,7 @@ const config: ViteUserConfig = defineConfig({
         test: {
           name: 'browser',
           tags,
-          include: ['test/browser/**/*.test.ts'],
+          include: ['test/{browser,faults}/**/*.test.ts'],
           expect: { poll: { timeout: 40_000, interval: 20 } },
           testTimeout: 60_000,
           hookTimeout: 330_000,

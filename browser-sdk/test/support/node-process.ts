@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -89,6 +89,13 @@ export class NodeProcess {
   /** As a power cut: no chance to clean up. */
   async kill(): Promise<void> {
     await this.#end('SIGKILL');
+  }
+
+  /** Kills it, and leaves it an empty disk. */
+  async wipe(): Promise<void> {
+    await this.kill();
+    await rm(this.#dataDir, { recursive: true });
+    await mkdir(this.#dataDir);
   }
 
   /** As a service manager stops it: it hands over first. */
