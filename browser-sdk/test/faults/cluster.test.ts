@@ -10,7 +10,7 @@ import { mulberry32 } from '../support/mulberry32.ts';
 import { NodeProcess } from '../support/node-process.ts';
 import { differences, type Grid, History } from './history.ts';
 import { Person, type Stage } from './person.ts';
-import { LASTING } from './workload.ts';
+import { CROWD, LASTING, LISTS } from './workload.ts';
 
 /*
  * Two browsers with two tabs each at three nodes that fail in turn: docs/reliability.md. The seed gives what each tab does and which node
@@ -29,9 +29,10 @@ let nodes: readonly NodeProcess[] = [];
 
 beforeAll(async () => {
   site = await serve(await bundleFixture(fileURLToPath(new URL('fixture.ts', import.meta.url))));
-  // With two replicas each node reads a third of the partitions from others.
+  // With two replicas each node reads a third of the partitions from others. With small bounds loads take chunks, and changes are let go.
   const config = `
     topgun.cluster.replicas = 2
+    topgun.session { chunk-bytes = 1 KiB, outbox-bytes-max = 1 KiB }
     topgun.http.allowed-origins = ["${new URL(site.url).origin}"]`;
   const ports = [await freePort(), await freePort(), await freePort()];
   const seeds = ports.map((port) => `127.0.0.1:${port}`).join();
@@ -140,7 +141,11 @@ it('loses nothing that a browser has kept, and has all tabs end equal, whatever 
 }, async () => {
   await withClient(nodeAt(0), async (client) => {
     const cards = client.getMap('cards');
-    await Promise.all(LASTING.map((key) => cards.set(key, { list: 'todo' }).server));
+    await Promise.all(
+      [...LASTING, ...CROWD].map(
+        (key, i) => cards.set(key, { list: LISTS[i % LISTS.length] }).server,
+      ),
+    );
   });
   const stage: Stage = { pageUrl: site.url, history: new History(), adds: [], complaints: [] };
   const people = await seat(stage);

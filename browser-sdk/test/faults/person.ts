@@ -3,9 +3,8 @@ import type { BrowserContext, Page } from 'playwright-core';
 import { mulberry32 } from '../support/mulberry32.ts';
 import type { Sight } from './fixture.ts';
 import { DOUBTFUL, type History } from './history.ts';
-import { LASTING, LISTS, type Op, VIEWS } from './workload.ts';
+import { CROWD, KEYS, LASTING, LISTS, type Op, VIEWS } from './workload.ts';
 
-const KEYS = 4;
 /** Members are removed soon, or never. */
 const REMOVED_AMONG_LAST = 12;
 
@@ -159,7 +158,7 @@ export class Person {
 
   #op(by: number): Op {
     const number = ++this.#number;
-    const key = `key-${this.#random(KEYS)}`;
+    const key = this.#pick(KEYS);
     const list = this.#pick(LISTS);
     const add: Op = { type: 'add', key, member: `${this.name}-${number}` };
     return this.#pick<Op>([
@@ -169,6 +168,7 @@ export class Person {
       { type: 'update', key, card: this.#pick([{ list }, { [this.name]: number }]) },
       this.#pick<Op>([{ type: 'delete', key }, add]),
       { ...this.#pick([add, ...this.#stage.adds.slice(-REMOVED_AMONG_LAST)]), type: 'remove' },
+      { type: 'update', key: this.#pick(CROWD), card: { list } },
       { type: 'count', key, by },
     ]);
   }

@@ -1,3 +1,5 @@
+import { partitionOf } from '../../src/partition.ts';
+
 /* What tabs write and open under faults. It is known to the pages and to who drives them. */
 
 export const LISTS: readonly string[] = ['todo', 'doing', 'done'];
@@ -17,7 +19,20 @@ export const VIEWS: readonly View[] = [
 export type Card = Readonly<Record<string, string | number>>;
 
 /** Cards that are never set anew or removed. Each tab has a field in them, which it only raises. */
-export const LASTING: readonly string[] = Array.from({ length: 8 }, (_, i) => `lasting-${i}`);
+export const LASTING: readonly string[] = crowded('lasting', 8);
+/** Of cards that come and go, of sets and of counters. */
+export const KEYS: readonly string[] = crowded('key', 4);
+/** Cards that are seldom moved. They make a partition large enough for chunks, buckets and indexes. */
+export const CROWD: readonly string[] = crowded('crowd', 300);
+
+/** Keys of two partitions, so that what happens to one entry concerns the position and the repair of others. */
+function crowded(prefix: string, count: number): string[] {
+  const keys: string[] = [];
+  for (let i = 0; keys.length < count; i++) {
+    if (partitionOf(`${prefix}-${i}`) === keys.length % 2) keys.push(`${prefix}-${i}`);
+  }
+  return keys;
+}
 
 export type Op =
   | { readonly type: 'set' | 'update'; readonly key: string; readonly card: Card }
