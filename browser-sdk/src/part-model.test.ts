@@ -1,5 +1,6 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { haltElapsed } from '../test/support/elapsed.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
 import { type Cell, merge, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
@@ -44,7 +45,6 @@ class Grid {
   readonly cells: Map<string, Cell> = new Map();
   readonly readers: readonly Reader[];
   readonly #random: Random;
-  #nowMs = NOW;
   #stamps = 0;
   /** Own writes: on their way, then taken. */
   readonly #sent: (Told & PendingDelta)[] = [];
@@ -56,7 +56,7 @@ class Grid {
       const replica: Replica = new Replica(
         `todos?{"list":"${list}"}`,
         'map',
-        () => this.#nowMs,
+        () => NOW,
         () => {},
         () => this.readers.map((reader) => reader.replica),
       );
@@ -93,7 +93,7 @@ class Grid {
   /** All that is on its way arrives, and the time is over in which the server tells. */
   finish(): void {
     while (this.isBusy) this.move(2 + this.#random(8));
-    this.#nowMs += 20_000;
+    vi.advanceTimersByTime(20_000);
     for (const { replica } of this.readers) {
       replica.setStatus('synced');
       replica.expire();
@@ -202,6 +202,7 @@ describe('selections of a map', () => {
         expect(replica.size).toBe(selected.length);
       }
     });
+    haltElapsed();
     fc.assert(law, { numRuns: 1_000 });
   });
 });

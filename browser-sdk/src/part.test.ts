@@ -1,6 +1,7 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { describe, expect, it, vi } from 'vitest';
 import { connect, live, openOfflineTab, peer } from '../test/support/clients.ts';
+import { haltElapsed } from '../test/support/elapsed.ts';
 import { GridSlice } from '../test/support/grid-slice.ts';
 import { STORE } from '../test/support/peer.ts';
 import { until } from '../test/support/until.ts';
@@ -34,8 +35,7 @@ const update = (ms: number, fields: Partial<Card>): Cell =>
 const column = (client: TopGunClient, list: string): LiveMap<Card> =>
   client.getMap<Card>('cards', { where: { list } });
 
-const todoAt = (nowMs: () => number): Replica =>
-  new Replica('cards?{"list":"todo"}', 'map', nowMs, () => {});
+const newTodo = (): Replica => new Replica('cards?{"list":"todo"}', 'map', () => 50, vi.fn());
 
 /** A chunk of what a subscriber is first sent. */
 function sendChunk(map: string, key: string, cell: Cell): void {
@@ -354,7 +354,7 @@ describe('what is written through a selection', () => {
 describe('what has left a selection', () => {
   /** Some cells of the entry came before the frontier at 3, and some behind it. */
   function told(before: readonly Cell[], ...behind: Cell[]): Replica {
-    const replica = todoAt(() => 50);
+    const replica = newTodo();
     for (const cell of before) replica.confirm(partitionOf('a'), 'a', cell);
     replica.prune(partitionOf('a'), 3);
     for (const cell of behind) replica.confirm(partitionOf('a'), 'a', cell);
@@ -382,8 +382,8 @@ describe('what has left a selection', () => {
 });
 
 it('a selection is saved with its position again once the server has had the time to tell', () => {
-  let nowMs = 0;
-  const replica = todoAt(() => nowMs);
+  const pass = haltElapsed();
+  const replica = newTodo();
   const [own, other] = [partitionOf('own'), partitionOf('other')];
   const position = { storeId: '00000000000000a1', incarnation: 1, seq: 1 };
   for (const slice of replica.slices) slice.position = position;
@@ -392,7 +392,7 @@ it('a selection is saved with its position again once the server has had the tim
   replica.take('other', set(1, DONE));
   expect([own, other].map((it) => replica.kept(it).position)).toEqual([null, position]);
   for (const partition of [own, other]) replica.dirty.delete(partition);
-  nowMs = 60_000;
+  pass(60_000);
   replica.expire();
   expect([...replica.dirty]).toEqual([own]);
   expect(replica.kept(own).position).toBe(position);

@@ -187,11 +187,10 @@ it.each([
 ])(
   'a selection opened %s shows what the server has taken while changes lag',
   (when, lags, goneWithinMs) => {
-    let nowMs = 0;
     const part = new Replica(
       'm?{"a":1}',
       'map',
-      () => nowMs,
+      () => 0,
       () => {},
     );
     if (when === 'before') subscriptions.add(part);
@@ -199,11 +198,11 @@ it.each([
     if (when === 'meanwhile') subscriptions.add(part);
     part.setStatus('synced');
     part.take(KEY, fields);
-    nowMs += 60_000;
+    vi.advanceTimersByTime(60_000);
     part.expire();
     expect(part.get(KEY)).toEqual({ a: 1 });
     subscriptions.handle({ type: 'LAG', lags });
-    nowMs += goneWithinMs;
+    vi.advanceTimersByTime(goneWithinMs);
     part.expire();
     expect(part.get(KEY)).toBeUndefined();
   },

@@ -250,7 +250,7 @@ export class Replica {
   /** When `expire` may have something to do, but not later than it has. */
   get nextExpiryMs(): number {
     const nowMs = this.nowMs();
-    return Math.min(this.expiries.nextMs(nowMs), this.#untold.nextMs(nowMs));
+    return Math.min(this.expiries.nextMs(nowMs), nowMs + this.#untold.nextInMs);
   }
 
   /** Counts out the entries whose time is over, and in again those that were taken for over by a clock that was ahead. */
@@ -260,7 +260,7 @@ export class Replica {
       this.size += this.expiries.has(key) ? 1 : -1;
       this.#touch(key);
     }
-    for (const key of this.#untold.take(nowMs, this.status !== 'synced', this.lags)) {
+    for (const key of this.#untold.take(this.status !== 'synced', this.lags)) {
       if (this.#untold.keptIn.delete(partitionOf(key))) this.dirty.add(partitionOf(key));
       this.refresh(key);
     }
@@ -297,7 +297,7 @@ export class Replica {
   }
 
   #take(key: string, cell: Cell): void {
-    this.#untold.add(key, cell, this.nowMs());
+    this.#untold.add(key, cell);
     this.#onTouched(this);
   }
 

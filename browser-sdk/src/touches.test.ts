@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { connect, peer } from '../test/support/clients.ts';
+import { haltElapsed } from '../test/support/elapsed.ts';
 import { until } from '../test/support/until.ts';
 import type { RejectedWrite } from './api.ts';
 import { type Cell, lifeOf } from './cell.ts';
@@ -64,41 +65,49 @@ it('a touch that an earlier page made by reading is no write of which anybody is
   expect(refused).toEqual([]);
 });
 
-it('a selection lets go of an entry that is gone though this client goes on writing to it', () => {
-  let nowMs = 1;
-  const replica = new Replica(
-    'cards?{"list":"todo"}',
-    'map',
-    () => nowMs,
-    () => {},
-  );
-  replica.setStatus('synced');
-  replica.take('a', set(nowMs, MILK));
-  const shown = Array.from({ length: 4 }, () => {
-    nowMs += 4_000;
-    replica.take('a', updateDelta({ text: 'typed' }, stampAt(nowMs), DEFAULT_LIMITS));
-    replica.expire();
-    return replica.get('a') !== undefined;
-  });
-  expect(shown).toEqual([true, true, false, false]);
-});
+describe('a selection', () => {
+  function synced(wallMs: () => number = () => 1): Replica {
+    const replica = new Replica('cards?{"list":"todo"}', 'map', wallMs, () => {});
+    replica.setStatus('synced');
+    return replica;
+  }
 
-it('a selection shows each write for as long as the server may take to tell of it', () => {
-  let nowMs = 1;
-  const replica = new Replica(
-    'cards?{"list":"todo"}',
-    'map',
-    () => nowMs,
-    () => {},
-  );
-  replica.setStatus('synced');
-  replica.take('a', set(nowMs, { ...MILK, text: 'first' }));
-  nowMs = 9_000;
-  replica.take('a', set(nowMs, MILK));
-  const shown = [11_000, 18_000, 30_000].map((ms) => {
-    nowMs = ms;
-    replica.expire();
-    return replica.get('a');
+  it('lets go of an entry that is gone though this client goes on writing to it', () => {
+    const pass = haltElapsed();
+    const replica = synced();
+    replica.take('a', set(1, MILK));
+    const shown = [2, 3, 4, 5].map((ms) => {
+      pass(4_000);
+      replica.take('a', updateDelta({ text: 'typed' }, stampAt(ms), DEFAULT_LIMITS));
+      replica.expire();
+      return replica.get('a') !== undefined;
+    });
+    expect(shown).toEqual([true, true, false, false]);
   });
-  expect(shown).toEqual([MILK, MILK, undefined]);
+
+  it('shows each write for as long as the server may take to tell of it', () => {
+    const pass = haltElapsed();
+    const replica = synced();
+    replica.take('a', set(1, { ...MILK, text: 'first' }));
+    pass(9_000);
+    replica.take('a', set(2, MILK));
+    const shown = [2_000, 7_000, 12_000].map((ms) => {
+      pass(ms);
+      replica.expire();
+      return replica.get('a');
+    });
+    expect(shown).toEqual([MILK, MILK, undefined]);
+  });
+
+  it('shows it no longer where the clock turns out to have been ahead', () => {
+    const pass = haltElapsed();
+    let wallMs = 3_600_000;
+    const replica = synced(() => wallMs);
+    replica.take('a', set(1, MILK));
+    wallMs = 5;
+    expect(replica.nextExpiryMs).toBe(10_005);
+    pass(10_000);
+    replica.expire();
+    expect(replica.get('a')).toBeUndefined();
+  });
 });

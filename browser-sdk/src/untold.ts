@@ -12,7 +12,7 @@ interface Taken {
   /** Without the first write, which goes in its time: or who writes on would be shown for good what others have removed. */
   readonly later: Cell | undefined;
   readonly partition: number;
-  /** Of the last write. */
+  /** Of the last write, by `performance.now()`: the wall clock may turn out to be hours ahead. */
   readonly atMs: number;
 }
 
@@ -26,9 +26,10 @@ export class Untold {
   readonly #cells: Map<string, Taken> = new Map();
   readonly #ends: Expiries = new Expiries();
 
-  /** When `take` may have something to give, but not later than it has. */
-  nextMs(nowMs: number): number {
-    return this.#ends.nextMs(nowMs);
+  /** How soon `take` may have something to give, but not later than it has. */
+  get nextInMs(): number {
+    const nowMs = performance.now();
+    return this.#ends.nextMs(nowMs) - nowMs;
   }
 
   get(key: string): Cell | undefined {
@@ -41,7 +42,8 @@ export class Untold {
     return all.map(([key, { cell }]) => [key, cell]);
   }
 
-  add(key: string, cell: Cell, nowMs: number): void {
+  add(key: string, cell: Cell): void {
+    const nowMs = performance.now();
     const before = this.#cells.get(key);
     this.#cells.set(key, {
       cell: join(before?.cell, cell),
@@ -53,7 +55,8 @@ export class Untold {
   }
 
   /** The keys of which the server has had the time to tell, of which something is forgotten; none while it is away. */
-  take(nowMs: number, isAway: boolean, lags: boolean): string[] {
+  take(isAway: boolean, lags: boolean): string[] {
+    const nowMs = performance.now();
     return this.#ends.take(nowMs).filter((key) => {
       const taken = this.#cells.get(key) as Taken;
       const { later, atMs } = taken;
