@@ -280,7 +280,7 @@ export class TopGunClient implements Client {
       const isFirst = ms === ADOPT_AFTER_MS;
       // Not again while much may still be sent: to read that takes long.
       if (!isResting || isFirst) this.#adopt(!isFirst);
-      // Only then does the server tell what it has taken of that. A store that fails is told of by the pass before.
+      // Offline their outboxes may be large. A store that fails is told of by the pass before.
       if (this.#link.state === 'live') {
         this.#storage.store.then((store) => this.#otherTabs.review(store)).catch(() => {});
       }

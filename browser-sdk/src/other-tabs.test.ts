@@ -174,6 +174,22 @@ describe('tabs of one browser', () => {
     },
   );
 
+  it('show such a write on while their map is not synced, as the server may have it', async () => {
+    peer.script = (message) =>
+      message.type === 'SUBSCRIBE' && message.maps[0] === 'late' ? [] : null;
+    const tab = await live(openTab());
+    const [late, numbers] = [tab.getMap<number>('late'), tab.getMap<number>('numbers')];
+    await Promise.all([late.loaded, numbers.synced]);
+    const other = new BroadcastChannel(`topgun ${peer.url}  1`);
+    onTestFinished(() => other.close());
+    const ops = [{ ...writeOfAnother('a', 1), map: 'late' }, writeOfAnother('a', 2)];
+    const shown = new Promise((resolve) => numbers.subscribe(resolve));
+    other.postMessage({ isNew: false, ops, settled: [] });
+    await shown;
+    await until('one is taken back', () => !numbers.has('a'), 10_000);
+    expect(late.has('a')).toBe(true);
+  });
+
   it('see what one has sent for a map that it has not open, while it stays', async () => {
     const gone = openOfflineTab();
     await gone.getMap<number>('numbers').set('a', 1).local;

@@ -95,11 +95,14 @@ export class OtherTabs {
    * that a debugger holds.
    */
   async review(store: Store): Promise<void> {
-    const names = new Map(Array.from(this.#shown, ([key, { name }]) => [key, name]));
-    for (const writer of new Set(Array.from(names.values(), (name) => name.writer))) {
-      for (const op of await store.readOps(writer)) if (!op.isDone) names.delete(keyOf(op));
+    const ops = new Map(this.#shown);
+    for (const writer of new Set(Array.from(ops.values(), ({ name }) => name.writer))) {
+      for (const op of await store.readOps(writer)) if (!op.isDone) ops.delete(keyOf(op));
     }
-    this.#takeBack([...names.values()]);
+    // Only then has the server told what it has taken.
+    const isTold = ({ map }: PendingOp): boolean =>
+      this.#settings.replicasOf(map).every(({ status }) => status === 'synced');
+    this.#takeBack([...ops.values()].filter(isTold).map(({ name }) => name));
   }
 
   #say(word: Partial<Word>): void {
