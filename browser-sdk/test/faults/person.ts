@@ -160,7 +160,7 @@ export class Person {
     const number = ++this.#number;
     const key = this.#pick(KEYS);
     const list = this.#pick(LISTS);
-    const add: Op = { type: 'add', key, member: `${this.name}-${number}` };
+    const add = { type: 'add', key, member: `${this.name}-${number}` } as const;
     return this.#pick<Op>([
       { type: 'update', key: this.#pick(LASTING), card: { [this.name]: number } },
       { type: 'update', key: this.#pick(LASTING), card: { [this.name]: number, list } },
@@ -169,7 +169,8 @@ export class Person {
       this.#pick<Op>([{ type: 'delete', key }, add]),
       { ...this.#pick([add, ...this.#stage.adds.slice(-REMOVED_AMONG_LAST)]), type: 'remove' },
       { type: 'update', key: this.#pick(CROWD), card: { list } },
-      { type: 'count', key, by },
+      // Beside another one that was lost it would not show if a doubtful one counted twice.
+      { type: 'count', key: by === DOUBTFUL ? this.#pick([key, add.member]) : key, by },
     ]);
   }
 

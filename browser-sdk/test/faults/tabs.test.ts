@@ -22,6 +22,9 @@ const SEED = Number(process.env.TOPGUN_FAULTS_SEED ?? Date.now() % 2 ** 31);
 /** A tab looks once a minute for what another one has left, and may then show a write for 20 s where it is not. */
 const AT_REST_WITHIN_MS = 100_000;
 
+/** Tabs are crashed and frozen by its protocol for debuggers. */
+const IS_CHROMIUM = !process.env.FIREFOX && !process.env.WEBKIT_DRIVER;
+
 const random = mulberry32(SEED);
 let browser: Browser;
 let site: Site;
@@ -111,10 +114,12 @@ async function workThrough(fault: () => Promise<void>, people: readonly Person[]
   const direct = async (): Promise<void> => {
     await sleep(2_000);
     const healed = fault();
-    if (random(3) === 0) await healed;
-    await sleep(1_000 + random(1_000));
-    isOver = true;
-    await healed;
+    const ending = (random(3) === 0 ? healed : Promise.resolve())
+      .then(() => sleep(1_000 + random(1_000)))
+      .finally(() => {
+        isOver = true;
+      });
+    await Promise.all([healed, ending]);
   };
   await Promise.all([direct(), ...people.map((person) => person.work(() => isOver))]);
 }
@@ -135,30 +140,34 @@ async function findings(node: NodeProcess, people: readonly Person[], history: H
   }
 }
 
-it('loses nothing that a browser has kept, and has all tabs end equal, whatever fails', {
-  tags: 'slow',
-  timeout: (MINUTES + 10) * 60_000,
-}, async () => {
-  await withClient(nodeAt(0), async (client) => {
-    const cards = client.getMap('cards');
-    await Promise.all(
-      [...LASTING, ...CROWD].map(
-        (key, i) => cards.set(key, { list: LISTS[i % LISTS.length] }).server,
-      ),
-    );
-  });
-  const stage: Stage = { pageUrl: site.url, history: new History(), adds: [], complaints: [] };
-  const people = await seat(stage);
-  const endMs = Date.now() + MINUTES * 60_000;
-  do {
-    for (const [name, fault] of Object.entries(FAULTS)) {
-      const at = random(nodes.length);
-      await workThrough(() => fault(nodeAt(at)), people);
-      const healedMs = Date.now();
-      const found = await findings(nodeAt(at), people, stage.history);
-      const round = `seed ${SEED}, ${stage.history.kept.size} writes kept, ${name} of node ${at}`;
-      expect([...stage.complaints, ...found], round).toEqual([]);
-      console.log(`${round}: equal after ${Date.now() - healedMs} ms`);
-    }
-  } while (Date.now() < endMs);
-});
+it.runIf(IS_CHROMIUM)(
+  'loses nothing that a browser has kept, and has all tabs end equal, whatever fails',
+  {
+    tags: 'slow',
+    timeout: (MINUTES + 10) * 60_000,
+  },
+  async () => {
+    await withClient(nodeAt(0), async (client) => {
+      const cards = client.getMap('cards');
+      await Promise.all(
+        [...LASTING, ...CROWD].map(
+          (key, i) => cards.set(key, { list: LISTS[i % LISTS.length] }).server,
+        ),
+      );
+    });
+    const stage: Stage = { pageUrl: site.url, history: new History(), adds: [], complaints: [] };
+    const people = await seat(stage);
+    const endMs = Date.now() + MINUTES * 60_000;
+    do {
+      for (const [name, fault] of Object.entries(FAULTS)) {
+        const at = random(nodes.length);
+        await workThrough(() => fault(nodeAt(at)), people);
+        const healedMs = Date.now();
+        const found = await findings(nodeAt(at), people, stage.history);
+        const round = `seed ${SEED}, ${stage.history.kept.size} writes kept, ${name} of node ${at}`;
+        expect([...stage.complaints, ...found], round).toEqual([]);
+        console.log(`${round}: equal after ${Date.now() - healedMs} ms`);
+      }
+    } while (Date.now() < endMs);
+  },
+);
