@@ -164,11 +164,12 @@ describe('tabs of one browser', () => {
         await store.close();
       });
       const numbers = (await live(openTab())).getMap<number>('numbers');
-      await Promise.all([numbers.loaded, store.open()]);
+      await Promise.all([numbers.synced, store.open()]);
       const [settled, unsent] = [writeOfAnother('settled', 1), writeOfAnother('unsent', 2)];
       await store.append(isDone ? [{ ...settled, isDone }, unsent] : [unsent]);
+      const shown = new Promise((resolve) => numbers.subscribe(resolve));
       other.postMessage({ isNew: false, ops: [settled, unsent], settled: [] });
-      await until('both are shown', () => numbers.size === 2);
+      expect(await shown).toMatchObject({ changes: [{ key: 'settled' }, { key: 'unsent' }] });
       await until('one is taken back', () => !numbers.has('settled'), 10_000);
       expect(numbers.has('unsent')).toBe(true);
     },
