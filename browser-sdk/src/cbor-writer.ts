@@ -189,6 +189,4 @@ const KEPT_MAX = 1e6;
 /** Up to here a loop is faster than a call into the encoder. */
 const SHORT = 64;
 
-function isArray(value: object): value is readonly Value[] {
-  return Array.isArray(value);
-}
+const isArray: (value: object) => value is readonly Value[] = Array.isArray;

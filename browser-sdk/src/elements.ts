@@ -7,6 +7,7 @@ import { isReadName } from './limits.ts';
 import type { Level, Prefixes } from './message.ts';
 import { PARTITIONS } from './partition.ts';
 import { MS_MAX } from './stamp.ts';
+import { isPlainObject } from './value.ts';
 
 /* What messages are made of. */
 
@@ -119,7 +120,7 @@ export const bytes: Element<Uint8Array> = {
 export const storeId: Element<string> = {
   write: (writer, value) =>
     writer.bytes(
-      Uint8Array.from({ length: 8 }, (_, i) => Number.parseInt(value.slice(2 * i, 2 * i + 2), 16)),
+      Uint8Array.from({ length: 8 }, (_, i) => Number(`0x${value.slice(2 * i, 2 * i + 2)}`)),
     ),
   read: (reader) => {
     const id = reader.bytes();
@@ -146,8 +147,8 @@ export const limits: Element<{ readonly [name: string]: number }> = {
 };
 
 function isNumbers(value: unknown): value is { readonly [name: string]: number } {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return Object.values(value).every(
+  if (!isPlainObject(value)) return false;
+  return Object.values(value as object).every(
     (item) => Number.isSafeInteger(item) && item >= 1 && item <= LIMIT_MAX,
   );
 }

@@ -32,7 +32,7 @@ const SILENT_MS = 180_000;
  */
 export function takeByHeartbeats(storage: Storage, name: string): (() => void) | undefined {
   const key = `topgun lease ${name}`;
-  if (Math.abs(Date.now() - Number(storage.getItem(key) ?? 0)) < SILENT_MS) return;
+  if (Math.abs(Date.now() - Number(storage.getItem(key))) < SILENT_MS) return;
   const beat = (): void => storage.setItem(key, String(Date.now()));
   beat();
   const timer = setInterval(beat, BEAT_EVERY_MS);

@@ -93,7 +93,7 @@ export class Link {
     clearTimeout(this.#timer);
     clearTimeout(this.#stableTimer);
     this.#state = transition.next;
-    for (const effect of transition.effects) this.#run(effect);
+    for (const effect of transition.effects) this.#effects[effect]();
     this.#listener.onState(transition.next);
   }
 
@@ -117,27 +117,16 @@ export class Link {
     this.#pingIn(this.#sinceAskedMs < PING_AFTER_MS ? HURRIED_PING_AFTER_MS : 0);
   }
 
-  #run(effect: Effect): void {
-    switch (effect) {
-      case 'openSocket':
-        this.#openSocket();
-        return;
-      case 'sendHello':
-        void this.#greet();
-        return;
-      case 'goLive':
-        this.#heard();
-        return;
-      case 'dropSocket':
-        this.#dropSocket();
-        return;
-      case 'startBackOff':
-        this.#timer = setTimeout(() => this.dispatch('retry'), this.#goOn());
-        return;
-      case 'unsend':
-        this.#listener.onUnsend();
-    }
-  }
+  readonly #effects: Readonly<Record<Effect, () => unknown>> = {
+    openSocket: () => this.#openSocket(),
+    sendHello: () => this.#greet(),
+    goLive: () => this.#heard(),
+    dropSocket: () => this.#dropSocket(),
+    startBackOff: () => {
+      this.#timer = setTimeout(() => this.dispatch('retry'), this.#goOn());
+    },
+    unsend: () => this.#listener.onUnsend(),
+  };
 
   /** No address counts as tried any more, and the back-off is at its least. */
   #beginAnew(welcome: Welcome): void {

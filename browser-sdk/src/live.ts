@@ -4,7 +4,8 @@ import type { Value } from './value.ts';
 
 /** Completes the handle of a replica, which may be another one later, by what all live maps have in common. */
 export function live<V, M extends object>(replica: () => Replica, own: M): M & Live<V> {
-  const common: Live<V> = {
+  return {
+    ...own,
     get name() {
       return replica().name;
     },
@@ -25,11 +26,10 @@ export function live<V, M extends object>(replica: () => Replica, own: M): M & L
     },
     // What a replica holds is of the type that the application says it is.
     entries: () => replica().entries() as IterableIterator<[string, V]>,
-    peek: (key) => replica().get(key) as V | undefined,
-    isPending: (key) => replica().isPending(key),
+    peek: (key: string) => replica().get(key) as V | undefined,
+    isPending: (key: string) => replica().isPending(key),
     onWrite: (listener) => replica().written.subscribe(listener),
     subscribe: (listener) =>
       replica().subscribe(listener as unknown as (batch: ChangeBatch<Value>) => void),
   };
-  return Object.defineProperties(own, Object.getOwnPropertyDescriptors(common)) as M & Live<V>;
 }

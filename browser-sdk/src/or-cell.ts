@@ -66,7 +66,8 @@ export function identityOf(value: Value | undefined): string {
     const bytes = encodeValue(value);
     identity = '\ud800';
     for (let at = 0; at < bytes.length; at += ARGUMENTS_MAX) {
-      identity += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + ARGUMENTS_MAX));
+      const units: ArrayLike<number> = bytes.subarray(at, at + ARGUMENTS_MAX);
+      identity += String.fromCharCode.apply(null, units as number[]);
     }
     identities.set(value, identity);
   }

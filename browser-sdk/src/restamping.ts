@@ -1,9 +1,10 @@
 import { entryOf } from './bases.ts';
 import { type Cell, lifeOf, restamp } from './cell.ts';
 import type { HybridClock } from './clock.ts';
+import type { Share } from './counter-cell.ts';
 import { isTouch, stampOfDelta } from './delta.ts';
 import { isSent, type PendingOp } from './outbox.ts';
-import { Recount } from './shares.ts';
+import { recount } from './shares.ts';
 import { compareStamps, nameOf, type Stamp } from './stamp.ts';
 
 /**
@@ -35,13 +36,13 @@ export function restampAll(
     if (ms <= Math.max(limitMs, clock.highWaterMs)) clock.observe(ms, counter);
   }
   const renamed: Map<string, Stamp> = new Map();
-  const recount = new Recount();
+  const shares: Map<Stamp, Share> = new Map();
   for (const op of future.sort((a, b) => compareStamps(a.stamp, b.stamp) || a.id - b.id)) {
     const name = nameOf(op.stamp);
     const stamp = renamed.get(name) ?? clock.next();
     renamed.set(name, stamp);
     if (op.by !== 0) {
-      recount.move(op, stamp);
+      recount(op, stamp, shares);
       continue;
     }
     // In the millisecond of its object a touch would be an object without fields.

@@ -100,16 +100,14 @@ function plantRefused(): void {
 function plantHeld(): void {
   vi.doMock('./shares.ts', async (original) => ({
     ...(await original<typeof import('./shares.ts')>()),
-    Recount: class {
-      move(op: PendingOp, stamp: Stamp): void {
-        if (op.cell.kind === 'counter') {
-          op.cell = counterCell(
-            null,
-            op.cell.shares.map((share) => ({ ...share, stamp })),
-          );
-        }
-        op.stamp = stamp;
+    recount(op: PendingOp, stamp: Stamp): void {
+      if (op.cell.kind === 'counter') {
+        op.cell = counterCell(
+          null,
+          op.cell.shares.map((share) => ({ ...share, stamp })),
+        );
       }
+      op.stamp = stamp;
     },
   }));
 }

@@ -31,17 +31,12 @@ export function contained(accepted: readonly PendingOp[], all: Iterable<PendingO
   );
 }
 
-/** Counts anew, in their order, the operations of shares that get new stamps. */
-export class Recount {
-  readonly #shares: Map<string, Share> = new Map();
-
-  move(op: PendingOp, stamp: Stamp): void {
-    const name = nameOf(stamp);
-    const share = counted(this.#shares.get(name) ?? { stamp, ...ZERO }, op.by);
-    this.#shares.set(name, share);
-    op.cell = counterCell(null, [share]);
-    op.stamp = stamp;
-  }
+/** Counts an operation anew in the share of its new stamp. `shares` has what those before it have counted. */
+export function recount(op: PendingOp, stamp: Stamp, shares: Map<Stamp, Share>): void {
+  const share = counted(shares.get(stamp) ?? { stamp, ...ZERO }, op.by);
+  shares.set(stamp, share);
+  op.cell = counterCell(null, [share]);
+  op.stamp = stamp;
 }
 
 /** Takes what was refused out of the operations behind it. Gives those that were changed. */
