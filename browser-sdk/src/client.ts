@@ -14,6 +14,7 @@ import { Checkpoints } from './checkpoints.ts';
 import { HybridClock } from './clock.ts';
 import { ConnectionView } from './connection-view.ts';
 import { TopGunError } from './error.ts';
+import { keepOffset, keptOffsetMs } from './kept-offset.ts';
 import { DEFAULT_LIMITS, type Limits } from './limits.ts';
 import { Link } from './link.ts';
 import { Listeners } from './listeners.ts';
@@ -52,7 +53,6 @@ const BEHIND_MS_MAX = 1_000;
 export class TopGunClient implements Client {
   readonly outbox: Outbox;
 
-  readonly #options: ClientOptions;
   readonly #clock: HybridClock;
   readonly #link: Link;
   readonly #connection: ConnectionView;
@@ -76,15 +76,20 @@ export class TopGunClient implements Client {
   constructor(options: ClientOptions) {
     const urls = socketUrls(options);
     this.#ack = ackLevel(options);
-    this.#options = options;
-    this.#clock = new HybridClock(options.now ?? Date.now, newWriter());
+    const now = options.now ?? Date.now;
+    const storage = options.storage ?? 'auto';
+    const databaseName = `topgun ${urls[0]} ${options.name ?? ''}`;
+    this.#clock = new HybridClock(now, newWriter());
+    if (storage === 'auto') {
+      this.#clock.assume(keptOffsetMs(databaseName), (ms) => keepOffset(databaseName, ms));
+    }
     this.#link = new Link(
       {
         urls,
         WebSocket: webSocketOf(options),
-        hello: () => this.#hello(),
+        hello: () => this.#hello(options),
         renewsToken: typeof options.token === 'function',
-        now: options.now ?? Date.now,
+        now,
       },
       {
         // Of a live one they are told once it is ready for what they may do.
@@ -103,9 +108,8 @@ export class TopGunClient implements Client {
         onError: (error) => this.#connection.fail(error),
       },
     );
-    const databaseName = `topgun ${urls[0]} ${options.name ?? ''}`;
     this.#storage = new Storage(
-      options.storage,
+      storage,
       databaseName,
       this.#clock.writer,
       (highWaterMs) => this.#resumeClock(highWaterMs),
@@ -249,8 +253,7 @@ export class TopGunClient implements Client {
     await this.#storage.close();
   }
 
-  async #hello(): Promise<Hello> {
-    const { token: given } = this.#options;
+  async #hello({ token: given }: ClientOptions): Promise<Hello> {
     const token = (typeof given === 'function' ? await given() : given) ?? null;
     if (token !== null && typeof token !== 'string') throw new TypeError('the token is no text');
     return {
@@ -295,8 +298,8 @@ export class TopGunClient implements Client {
       return;
     }
     this.#limits = { ...DEFAULT_LIMITS, ...welcome.limits };
-    this.#connection.reached(welcome.nodeId);
     this.#correctClock(welcome.serverMs, roundTripMs);
+    this.#connection.reached(welcome.nodeId);
     this.#subscriptions.goLive(this.#limits);
     this.#sender.goLive(welcome);
     this.#adopt();
@@ -319,7 +322,7 @@ export class TopGunClient implements Client {
 
   /** What was written before the first contact was stamped by a clock that may have been behind. */
   #correctClock(serverMs: number, roundTripMs: number): void {
-    const isFirst = this.#clock.offsetMs === undefined;
+    const isFirst = this.#connection.nodeId === undefined;
     const beforeMs = this.#clock.nowMs();
     this.#clock.correct(serverMs, roundTripMs);
     const nowMs = this.#clock.nowMs();

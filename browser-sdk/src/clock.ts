@@ -4,7 +4,8 @@ import { COUNTER_MAX, type Stamp } from './stamp.ts';
 export class HybridClock {
   readonly writer: string;
   readonly #wallMs: () => number;
-  #offsetMs: number | undefined;
+  #offsetMs = 0;
+  #onOffset: ((offsetMs: number) => void) | undefined;
   /** The server's clock less `performance.now()`, which nobody can set. */
   #monotonicOffsetMs = -Infinity;
   #postdatedMs = 0;
@@ -20,8 +21,8 @@ export class HybridClock {
     this.writer = writer;
   }
 
-  /** What the server's clock is ahead of the wall clock; `undefined` until the server has told its time. */
-  get offsetMs(): number | undefined {
+  /** What the server's clock is ahead of the wall clock. */
+  get offsetMs(): number {
     return this.#offsetMs;
   }
 
@@ -48,7 +49,7 @@ export class HybridClock {
   /** The corrected wall clock, which may be set while there is no contact: then at least what has passed since the last one counts. */
   nowMs(): number {
     const leastMs = performance.now() + this.#monotonicOffsetMs;
-    return Math.round(Math.max(0, this.#wallMs() + (this.#offsetMs ?? 0), leastMs));
+    return Math.round(Math.max(0, this.#wallMs() + this.#offsetMs, leastMs));
   }
 
   next(): Stamp {
@@ -74,18 +75,24 @@ export class HybridClock {
     this.#advance(highWaterMs, COUNTER_MAX);
   }
 
+  /** Goes by an offset that was learned earlier, until the server contradicts it; tells of each that it learns. */
+  assume(offsetMs: number, onOffset: (offsetMs: number) => void): void {
+    this.#offsetMs = offsetMs;
+    this.#onOffset = onOffset;
+  }
+
   /**
    * Learns the server's time, as it was somewhere within the last `roundTripMs`. An offset that this
    * does not contradict stays: the clocks of two machines are nearer to each other than a slow network
-   * can tell, and the order of their stamps must not depend on it. Gives whether `offsetMs` changed.
+   * can tell, and the order of their stamps must not depend on it. Gives whether the offset changed.
    */
   correct(serverMs: number, roundTripMs: number): boolean {
     this.#monotonicOffsetMs = serverMs - performance.now();
     const offsetMs = serverMs + roundTripMs / 2 - this.#wallMs();
-    const before = this.#offsetMs;
-    const isSame = Math.abs(offsetMs - (before ?? 0)) <= roundTripMs / 2 + 1;
-    this.#offsetMs = isSame ? (before ?? 0) : offsetMs;
-    return this.#offsetMs !== before;
+    if (Math.abs(offsetMs - this.#offsetMs) <= roundTripMs / 2 + 1) return false;
+    this.#offsetMs = offsetMs;
+    this.#onOffset?.(offsetMs);
+    return true;
   }
 
   /** The stamps given out so far were too early. The caller moves those that are in use, which no server may have. */

@@ -28,7 +28,7 @@ export class ConnectionView implements Connection {
   }
 
   get clockOffsetMs(): number | undefined {
-    return this.#clock.offsetMs;
+    return this.#nodeId === undefined ? undefined : this.#clock.offsetMs;
   }
 
   get nodeId(): string | undefined {

@@ -23,7 +23,7 @@ export class Storage {
 
   /** `onDeleted` is told when all that was kept is deleted: by `forget` here or in another tab, or `isLost`. */
   constructor(
-    option: ClientOptions['storage'],
+    option: Required<ClientOptions>['storage'],
     databaseName: string,
     writer: string,
     onClock: (highWaterMs: number) => void,
@@ -35,7 +35,7 @@ export class Storage {
     this.#onClock = onClock;
     this.#onDeleted = onDeleted;
     this.#onError = onError;
-    this.store = this.#open(option ?? 'auto');
+    this.store = this.#open(option);
   }
 
   get kind(): Client['storage'] {

@@ -1,5 +1,8 @@
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { type Cell, viewOf } from '../../src/cell.ts';
+import { stampOfDelta } from '../../src/delta.ts';
+import { join } from '../../src/join.ts';
 import { bundleFixture, launchBrowser, type Site, serve } from '../support/browser.ts';
 import { Peer } from '../support/peer.ts';
 import { STORE_CONTRACT } from '../support/store-contract.ts';
@@ -260,6 +263,69 @@ describe('tabs of one browser', () => {
     }, peer.url);
     expect(next).toEqual([['new', 1]]);
     expect(peer.operations.map((op) => op.key)).toEqual(['new']);
+  });
+
+  describe('whose clock is wrong', () => {
+    const HOUR = 3_600_000;
+
+    /** It is offline. */
+    async function openTab(aheadMs: number): Promise<Page> {
+      const page = await openPage();
+      await page.evaluate(
+        ([url, ms]) => {
+          fixture.client = new fixture.TopGunClient({ url, now: () => Date.now() + ms });
+          fixture.client.connection.pause();
+        },
+        [peer.url, aheadMs] as const,
+      );
+      return page;
+    }
+
+    async function deliver(page: Page): Promise<Page> {
+      await page.evaluate(() => fixture.client?.connection.resume());
+      await page.waitForFunction(
+        () => fixture.client?.connection.state === 'live' && fixture.client.outbox.size === 0,
+      );
+      return page;
+    }
+
+    function merged(key: string): unknown {
+      const cells = peer.operations.filter((op) => op.key === key).map((op) => op.cell);
+      return viewOf(cells.reduce<Cell | undefined>(join, undefined) as Cell, 0);
+    }
+
+    it.each([HOUR, -2 * HOUR])(
+      'keep the order of their writes, and their removals, once one has learned the time (%i ms)',
+      async (aheadMs) => {
+        await (await deliver(await openTab(aheadMs))).close();
+        const [first, second] = [await openTab(aheadMs), await openTab(aheadMs)];
+        await first.evaluate(() => {
+          fixture.client?.getMap('numbers').set('n', 1);
+          for (const member of ['x', 'y']) fixture.client?.getORMap('tags').add('t', member);
+        });
+        await second.waitForFunction(() => fixture.client?.getORMap('tags').get('t').length === 2);
+        await second.evaluate(async () => {
+          fixture.client?.getMap('numbers').set('n', 2);
+          await fixture.client?.getORMap('tags').remove('t', 'x').local;
+        });
+        await deliver(second);
+        await deliver(first);
+        expect([merged('n'), merged('t')]).toEqual([2, ['y']]);
+      },
+    );
+
+    it('keep nothing of that once it is set right, or they are to forget', async () => {
+      const kept = (page: Page) => page.evaluate(() => Object.keys(localStorage).length);
+      expect(await kept(await deliver(await openTab(HOUR)))).toBe(1);
+      const right = await openTab(0);
+      await right.evaluate(() => fixture.client?.getMap('numbers').set('n', 1).local);
+      expect(await kept(await deliver(right))).toBe(0);
+      const agesMs = peer.operations.map(({ cell }) => Date.now() - stampOfDelta(cell, '').ms);
+      expect(agesMs.map((ms) => Math.abs(ms) < HOUR / 6)).toEqual([true]);
+      const wrong = await deliver(await openTab(HOUR));
+      await wrong.evaluate(() => fixture.client?.forget());
+      expect(await kept(wrong)).toBe(0);
+    });
   });
 
   it('show after a reload, without a server, what they had', async () => {
