@@ -12,7 +12,7 @@ export interface Sight {
 declare global {
   var tab: Tab;
   /** It is offline at first. */
-  function openTab(url: string, views: readonly View[]): void;
+  function openTab(url: string, clockAheadMs: number, views: readonly View[]): void;
   /** Given by who drives the page. */
   function complain(text: string): Promise<void>;
 }
@@ -48,8 +48,9 @@ class Tab {
   readonly client: TopGunClient;
   readonly #shown: Map<string, Shown> = new Map();
 
-  constructor(url: string) {
-    this.client = new TopGunClient({ url, ack: 'replicated', WebSocket: Breakable });
+  constructor(url: string, clockAheadMs: number) {
+    const now = (): number => Date.now() + clockAheadMs;
+    this.client = new TopGunClient({ url, now, ack: 'replicated', WebSocket: Breakable });
     this.client.connection.pause();
     this.client.outbox.onRejected(({ item, rejection }) => {
       void complain(`refused: ${item.map} ${item.key}: ${rejection.code}`);
@@ -154,7 +155,7 @@ class Tab {
   }
 }
 
-globalThis.openTab = (url, views) => {
-  globalThis.tab = new Tab(url);
+globalThis.openTab = (url, clockAheadMs, views) => {
+  globalThis.tab = new Tab(url, clockAheadMs);
   for (const view of views) tab.toggle(view);
 };

@@ -18,10 +18,11 @@ export interface Stage {
   readonly complaints: string[];
 }
 
-/** A browser, and the node that its pages name. */
+/** A browser, the node that its pages name, and by how much its clock is wrong. */
 export interface Place {
   readonly context: BrowserContext;
   readonly url: string;
+  readonly clockAheadMs: number;
 }
 
 /** Somebody at one tab of a browser, who writes, opens and closes views, goes offline, and loses the page in every way. */
@@ -55,10 +56,13 @@ export class Person {
     this.#random = mulberry32(seed);
   }
 
+  /** Its browser has had contact with a node by then: before that it cannot know the time. */
   static async sit(name: string, place: Place, stage: Stage, seed: number): Promise<Person> {
     const person = new Person(name, place, await place.context.newPage(), stage, seed);
     await person.#visit();
     await person.#begin();
+    await person.#goOnline();
+    await person.#page.waitForFunction(() => tab.client.connection.state === 'live');
     return person;
   }
 
@@ -93,7 +97,8 @@ export class Person {
 
   async #begin(): Promise<void> {
     const views = VIEWS.filter(() => this.#random(3) > 0);
-    await this.#page.evaluate((it) => openTab(...it), [this.#place.url, views] as const);
+    const { url, clockAheadMs } = this.#place;
+    await this.#page.evaluate((it) => openTab(...it), [url, clockAheadMs, views] as const);
     if (this.#random(3) > 0) await this.#goOnline();
   }
 

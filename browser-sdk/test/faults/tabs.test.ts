@@ -22,6 +22,9 @@ const SEED = Number(process.env.TOPGUN_FAULTS_SEED ?? Date.now() % 2 ** 31);
 /** A tab looks once a minute for what another one has left, and may then show a write for 20 s where it is not. */
 const AT_REST_WITHIN_MS = 100_000;
 
+/** By browser: further than a node takes a stamp. */
+const CLOCKS_AHEAD_MS = { a: -150_000, b: 150_000 };
+
 /** Tabs are crashed and frozen by its protocol for debuggers. */
 const IS_CHROMIUM = !process.env.FIREFOX && !process.env.WEBKIT_DRIVER;
 
@@ -99,8 +102,8 @@ async function readGrid(client: TopGunClient): Promise<Grid> {
 
 async function seat(stage: Stage): Promise<Person[]> {
   const people: Person[] = [];
-  for (const [at, name] of ['a', 'b'].entries()) {
-    const place = { context: await browser.newContext(), url: nodeAt(at).url };
+  for (const [at, [name, clockAheadMs]] of Object.entries(CLOCKS_AHEAD_MS).entries()) {
+    const place = { context: await browser.newContext(), url: nodeAt(at).url, clockAheadMs };
     for (const tab of [1, 2]) {
       people.push(await Person.sit(`${name}${tab}`, place, stage, random(2 ** 31)));
     }
