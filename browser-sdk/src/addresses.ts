@@ -63,9 +63,9 @@ export class Addresses {
     this.#tried.add(this.#current);
     const all = this.#all;
     const untried = all.find((url) => !this.#tried.has(url));
-    if (untried === undefined) this.#tried.clear();
+    if (!untried) this.#tried.clear();
     this.#current = untried ?? (all[0] as string);
-    return untried !== undefined;
+    return !!untried;
   }
 
   /** The current one has proved good, so when it is lost each of the others may be tried at once. */

@@ -241,7 +241,7 @@ export interface ClientOptions {
   readonly token?: string | (() => string | Promise<string>);
   /** Where there is no global one. */
   readonly WebSocket?: WebSocketClass;
-  /** The wall clock, ms since 1970. */
+  /** The wall clock, ms since 1970. The same in all pages of a browser: they share what they learn of its error. */
   readonly now?: () => number;
 }
 

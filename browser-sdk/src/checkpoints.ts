@@ -63,7 +63,7 @@ export class Checkpoints {
   touch(): void {
     if (this.#isStopped) return;
     this.#touchedMs = performance.now();
-    if (this.#timer !== undefined) return;
+    if (this.#timer) return;
     const isFilling =
       this.#settings.isLive() && [...this.#settings.replicas()].some((it) => it.status === 'local');
     this.#dueMs = this.#touchedMs + (isFilling ? FILLING_LATEST_MS : LATEST_MS);

@@ -45,6 +45,17 @@ describe('the clock', () => {
     expect(clock.offsetMs).toBe(5_100);
   });
 
+  it('has an offset kept for later pages only where the round trip cannot be why', () => {
+    const kept: number[] = [];
+    const clock = new HybridClock(() => 100_000_000, 'w');
+    clock.assume(-5_000, (ms) => kept.push(ms));
+    expect(clock.nowMs()).toBe(99_995_000);
+    clock.correct(99_994_990, 20); // as assumed
+    clock.correct(99_999_200, 0); // the wall clock was set nearly right
+    clock.correct(70_000_000, 28_800_000); // the answer was read behind a night's sleep
+    expect(kept).toEqual([-5_000, 0, 0]);
+  });
+
   it('goes on without a server though a wall clock that was ahead is set right', () => {
     const passed = vi.spyOn(performance, 'now').mockReturnValue(5);
     let wall = 8_000_000;

@@ -1,5 +1,8 @@
 import { COUNTER_MAX, type Stamp } from './stamp.ts';
 
+/** An offset that exceeds a round trip by less may be of the network, or of a page that slept meanwhile, and the wall clock right. */
+const SURE_MS = 1_000;
+
 /** A hybrid logical clock (Kulkarni et al. 2014) on a wall clock that may be wrong. Its stamps strictly increase, but for `rewind`. */
 export class HybridClock {
   readonly writer: string;
@@ -75,7 +78,7 @@ export class HybridClock {
     this.#advance(highWaterMs, COUNTER_MAX);
   }
 
-  /** Goes by an offset that was learned earlier, until the server contradicts it; tells of each that it learns. */
+  /** Goes by an offset that was learned earlier, until the server contradicts it. Whenever that tells its time, `onOffset` gets what is sure, or 0. */
   assume(offsetMs: number, onOffset: (offsetMs: number) => void): void {
     this.#offsetMs = offsetMs;
     this.#onOffset = onOffset;
@@ -89,10 +92,10 @@ export class HybridClock {
   correct(serverMs: number, roundTripMs: number): boolean {
     this.#monotonicOffsetMs = serverMs - performance.now();
     const offsetMs = serverMs + roundTripMs / 2 - this.#wallMs();
-    if (Math.abs(offsetMs - this.#offsetMs) <= roundTripMs / 2 + 1) return false;
-    this.#offsetMs = offsetMs;
-    this.#onOffset?.(offsetMs);
-    return true;
+    const isWrong = Math.abs(offsetMs - this.#offsetMs) > roundTripMs / 2 + 1;
+    if (isWrong) this.#offsetMs = offsetMs;
+    this.#onOffset?.(Math.abs(this.#offsetMs) > roundTripMs + SURE_MS ? this.#offsetMs : 0);
+    return isWrong;
   }
 
   /** The stamps given out so far were too early. The caller moves those that are in use, which no server may have. */

@@ -1,5 +1,12 @@
 import { type Cell, isVisible, lifeOf } from './cell.ts';
-import { type CounterCell, counted, counterCell, SHARE_MS, type Share } from './counter-cell.ts';
+import {
+  type CounterCell,
+  counted,
+  counterCell,
+  SHARE_MS,
+  type Share,
+  ZERO,
+} from './counter-cell.ts';
 import { invalidValue, TopGunError, tooLarge } from './error.ts';
 import { fieldsCell, objectOf } from './fields-cell.ts';
 import { FOREVER, type Life } from './life.ts';
@@ -140,7 +147,7 @@ export function countDelta(
   if (!own && sharesIn(cell).length >= limits.sharesMax) {
     throw new TopGunError('TOO_MANY_FIELDS', 'too many have counted here');
   }
-  const share = counted(own ?? { stamp, plus: 0, minus: 0 }, by);
+  const share = counted(own ?? { stamp, ...ZERO }, by);
   if (Math.max(share.plus, share.minus) > Number.MAX_SAFE_INTEGER)
     throw invalidValue('2^53 is too far');
   return counterCell(null, [share]);

@@ -1,4 +1,3 @@
-import { keepOffset } from './kept-offset.ts';
 import {
   type Checkpoint,
   mayReplace,
@@ -211,7 +210,6 @@ export class IndexedDbStore implements Store {
     } finally {
       // Behind that, as a tab that was closed meanwhile may have left something.
       for (const key of this.#leftKeys()) localStorage.removeItem(key);
-      keepOffset(this.#name, 0);
     }
   }
 

@@ -5,22 +5,20 @@
  * It is kept beside the database, as a page writes before that has opened; not at all in a worker, or where that is full or forbidden.
  */
 
-/** Less may be of a slow network, and a clock that is right is better off without it. */
-const KEPT_MS_MIN = 1_000;
-
 /** 0 if none is kept. */
 export function keptOffsetMs(databaseName: string): number {
   try {
-    return Number(window.localStorage.getItem(databaseName)) || 0;
+    return Number(window.localStorage[databaseName]) || 0;
   } catch {
     return 0;
   }
 }
 
+/** Of 0 nothing is kept. */
 export function keepOffset(databaseName: string, offsetMs: number): void {
   try {
-    if (Math.abs(offsetMs) < KEPT_MS_MIN) window.localStorage.removeItem(databaseName);
-    else window.localStorage.setItem(databaseName, `${offsetMs}`);
+    if (offsetMs) window.localStorage.setItem(databaseName, `${offsetMs}`);
+    else window.localStorage.removeItem(databaseName);
   } catch {
     // Then each page learns it for itself.
   }

@@ -96,8 +96,8 @@ export class Sender {
   touch(made: NewOp): void {
     const [op] = pending(made, true);
     // Where it shows nowhere, as in a map that was let go of, each look would touch again.
-    const isShown = this.#settings.replicasOf(op.map).length > 0;
-    if (!isShown || this.#readOnly.has(entryOf(op)) || frameBytesOf(op) > this.#opBytesMax) return;
+    const [replica] = this.#settings.replicasOf(op.map);
+    if (!replica || this.#readOnly.has(entryOf(op)) || frameBytesOf(op) > this.#opBytesMax) return;
     this.#take(op);
     this.#replaceBy(op);
     this.#saver.save(op);

@@ -1,6 +1,7 @@
 import type { Client, ClientOptions } from './api.ts';
 import { storageFailed, type TopGunError } from './error.ts';
 import { IndexedDbStore } from './indexeddb-store.ts';
+import { keepOffset } from './kept-offset.ts';
 import { takeLease } from './lease.ts';
 import { MemoryStore } from './memory-store.ts';
 import type { Store } from './store.ts';
@@ -49,7 +50,7 @@ export class Storage {
 
   /** What is kept here is still there for the next client. */
   get isLasting(): boolean {
-    return this.#kind !== 'memory' && this.#failure === undefined;
+    return this.#kind !== 'memory' && !this.#failure;
   }
 
   /**
@@ -68,7 +69,7 @@ export class Storage {
       for (const writer of await store.writers()) {
         if (writer === this.#writer || this.#isClosed) continue;
         const held = this.#releases.get(writer);
-        if (held !== undefined && !isAgain) continue;
+        if (held && !isAgain) continue;
         const release = held ?? (await takeLease(this.#leaseName(writer)));
         // Closed while it asked: the next client is to find them.
         if (this.#isClosed) return release?.();
@@ -100,6 +101,7 @@ export class Storage {
   async forget(): Promise<void> {
     try {
       await (await this.store).forget?.();
+      keepOffset(this.#databaseName, 0);
     } catch (error) {
       throw storageFailed(error);
     }

@@ -316,7 +316,9 @@ describe('tabs of one browser', () => {
 
     it('keep nothing of that once it is set right, or they are to forget', async () => {
       const kept = (page: Page) => page.evaluate(() => Object.keys(localStorage).length);
-      expect(await kept(await deliver(await openTab(HOUR)))).toBe(1);
+      const before = await deliver(await openTab(HOUR));
+      expect(await kept(before)).toBe(1);
+      await before.close();
       const right = await openTab(0);
       await right.evaluate(() => fixture.client?.getMap('numbers').set('n', 1).local);
       expect(await kept(await deliver(right))).toBe(0);
