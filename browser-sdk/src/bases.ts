@@ -29,7 +29,7 @@ export class Bases {
   precede(op: PendingOp): boolean {
     if (op.cell.kind !== 'fields' || !needsObject(op.cell)) return false;
     const base = this.#last.get(entryOf(op));
-    return this.#searches > 0 || (base !== undefined && base.state !== 'accepted');
+    return this.#searches > 0 || (!!base && base.state !== 'accepted');
   }
 }
 

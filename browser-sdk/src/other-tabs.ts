@@ -145,7 +145,7 @@ export class OtherTabs {
   #drop(name: OpName, isConfirmed: boolean): void {
     const key = keyOf(name);
     const op = this.#shown.get(key);
-    if (op === undefined) return;
+    if (!op) return;
     this.#shown.delete(key);
     this.bases.remove(op);
     const partition = partitionOf(op.key);

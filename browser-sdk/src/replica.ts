@@ -280,7 +280,7 @@ export class Replica {
   }
 
   #view(cell: Cell | undefined): Value | undefined {
-    if (cell === undefined || !this.#isOurs(cell)) return undefined;
+    if (!cell || !this.#isOurs(cell)) return undefined;
     return viewOf(cell, endMsOf(lifeOf(cell)) && this.nowMs()); // few need the clocks read
   }
 

@@ -282,7 +282,7 @@ export class Sender {
   /** Drops what this page has written before it of its entry, if that is needless now: what becomes of this one counts for both. */
   #replaceBy(op: PendingOp): void {
     const before = this.#last.get(entryOf(op));
-    if (before !== undefined && isCovered(before, op)) {
+    if (before && isCovered(before, op)) {
       // What is shown stays the same.
       for (const replica of this.#settings.replicasOf(op.map)) replica.lift(op.key, before);
       this.#drop(before, false);
@@ -318,7 +318,7 @@ export class Sender {
     const gone: PendingOp[] = [];
     for (const [op, { code }] of refused) {
       const whole = code === 'KIND_MISMATCH' ? wholeOf(op.cell) : null;
-      if (whole !== null) {
+      if (whole) {
         op.cell = whole;
         wholes.push(op);
       } else if (op.by !== 0 && coming.has(nameOf(op.stamp))) this.#postponed.hold(op);

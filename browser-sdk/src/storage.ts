@@ -73,7 +73,7 @@ export class Storage {
         const release = held ?? (await takeLease(this.#leaseName(writer)));
         // Closed while it asked: the next client is to find them.
         if (this.#isClosed) return release?.();
-        if (release === undefined) {
+        if (!release) {
           // Once: to read a large outbox takes long.
           if (isFirst) await adopt(store, writer, true).catch(failed);
           continue;

@@ -66,7 +66,7 @@ export class Writes {
     const stamp = this.#clock.next();
     const cell = touchDelta(replica.cell(key), stamp.ms);
     const id = this.#sender.nextId();
-    if (cell !== null) this.#sender.touch({ id, map: replica.map, key, cell, stamp, by: 0 });
+    if (cell) this.#sender.touch({ id, map: replica.map, key, cell, stamp, by: 0 });
   }
 
   /** What was passed in for a write that may wait until its map is loaded: a copy then, as the application may change it meanwhile. */
@@ -146,7 +146,7 @@ export class Writes {
     const delta = made(make, stamp, limits, cell);
     const kind = cell?.kind;
     const isToReplace = kind === 'fields' && delta?.kind === 'value';
-    if (delta !== null && kind !== undefined && kind !== delta.kind && !isToReplace) {
+    if (delta && kind && kind !== delta.kind && !isToReplace) {
       throw new TopGunError('KIND_MISMATCH', `the key holds a ${kind}, not a ${delta.kind}`);
     }
     return delta;
