@@ -142,6 +142,25 @@ describe('a position that the server does not take', () => {
     expect(picked.length).toBe(Math.ceil(changed.length / 7));
   });
 
+  it('goes on showing an entry that changes again before it is picked', async () => {
+    const changed = KEYS.filter((_, i) => i % 20 === 3);
+    const [busy = '', gone = ''] = [changed[0], KEYS[7]];
+    for (const key of changed) server.cells.set(key, cell(-1, 2_000));
+    server.cells.delete(gone);
+    const { script } = peer;
+    peer.script = (message, self) => {
+      if (message.type === 'PICK') server.cells.set(busy, cell(-2, 3_000));
+      return script(message, self); // that change waits behind the answers
+    };
+    const map = connect().getMap(MAP);
+    const away: string[] = [];
+    map.subscribe(({ changes }) => {
+      for (const { key, value } of changes) if (value === undefined) away.push(key);
+    });
+    await map.synced;
+    expect([map.get(busy), away]).toEqual([-2, [gone]]);
+  });
+
   it('keeps a live change that came before an older bucket', async () => {
     const [changed = ''] = KEYS;
     const map = connect().getMap<number>(MAP);

@@ -106,7 +106,7 @@ export class Repair {
     if (this.#phase !== 'root' && frontierMs > this.#frontierMs) this.overtake(frontierMs);
     this.#frontierMs = frontierMs;
     this.#replica.prune(this.#partition, frontierMs);
-    if (this.#position !== null && this.#position.storeId !== position.storeId) this.#restart();
+    if (this.#position && this.#position.storeId !== position.storeId) this.#restart();
     // What came live behind the first digest may be missing before a later one: that position is not reached.
     this.#position ??= position;
     if (this.#phase === 'digests' && digest.depth === this.#depth) return this.#compare(digest);
@@ -159,11 +159,11 @@ export class Repair {
     const ownByBucket = this.#prefixesIn(buckets, width);
     for (const { bucket, prefixes: bytes } of prefixes) {
       const own = ownByBucket.get(bucket);
-      if (own === undefined) continue;
+      if (!own) continue;
       const theirs = prefixSet(bytes, width);
       for (const key of this.#plan.surplus(own, theirs)) this.#surplus.add(key);
-      const missing = this.#plan.missing(own, theirs);
-      if (missing.length > 0) this.#wanted.set(bucket, new Set(missing));
+      const missing = new Set(this.#plan.missing(own, theirs));
+      if (missing.size > 0) this.#wanted.set(bucket, missing);
     }
     if (this.#awaited.size > 0) return buckets.size === 0 ? null : this.#askKeys();
     return this.#pick();
@@ -171,19 +171,22 @@ export class Repair {
 
   onCells(message: Cells): Question {
     if (this.#phase !== 'cells' || message.depth !== this.#depth) return null;
-    let isAnswered = false;
+    let picked = 0;
     for (const { bucket, prefixes } of message.prefixes) {
       const wanted = this.#wanted.get(bucket);
       for (const prefix of prefixSet(prefixes, message.width)) {
-        if (wanted?.delete(prefix)) isAnswered = true;
+        if (wanted?.delete(prefix)) picked++;
       }
       if (wanted?.size === 0) this.#wanted.delete(bucket);
     }
-    for (const { key, cell } of message.block.entries) {
+    const { entries } = message.block;
+    // One has changed again, which is told behind this. It may be any that seems gone: the comparison at the end tells which are.
+    if (entries.length < picked) this.#surplus.clear();
+    for (const { key, cell } of entries) {
       this.#surplus.delete(key);
       this.#set(key, cell);
     }
-    return isAnswered ? this.#pick() : null;
+    return picked ? this.#pick() : null;
   }
 
   #compare(digest: Digest): Question {

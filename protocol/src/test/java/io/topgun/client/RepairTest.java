@@ -114,8 +114,13 @@ class RepairTest {
         }
 
         void end() {
+            end(question -> {});
+        }
+
+        void end(Consumer<Message> beforeAnswer) {
             Deque<Message> questions = new ArrayDeque<>(subscriptions.takeQuestions());
             while (!questions.isEmpty()) {
+                beforeAnswer.accept(questions.peek());
                 Message answer = node.answer(questions.remove(), 1_000);
                 entries(answer).forEach(entry -> fetched.add(entry.key()));
                 subscriptions.on(answer);
@@ -173,6 +178,24 @@ class RepairTest {
         it.end();
         assertEquals(List.of(changed), it.fetched);
         assertEquals(Optional.of(object(2)), it.replica.cell(changed));
+        assertEquals(Optional.empty(), it.replica.cell(forgotten));
+    }
+
+    @Test
+    void shouldGoOnShowingAnEntryThatChangesAgainBeforeItIsPicked() {
+        String busy = KEYS.get(1);
+        String forgotten = KEYS.get(2);
+        Repairing it = new Repairing(KEYS.subList(0, 1_000), node -> {
+            node.write(busy, object(2));
+            node.cells.remove(forgotten);
+        });
+        it.end(question -> {
+            assertTrue(it.replica.cell(busy).isPresent());
+            if (question instanceof Message.Pick) {
+                it.node.write(busy, object(3)); // that change waits behind the answers
+            }
+        });
+        assertEquals(Optional.of(object(3)), it.replica.cell(busy));
         assertEquals(Optional.empty(), it.replica.cell(forgotten));
     }
 

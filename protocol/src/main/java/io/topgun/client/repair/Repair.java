@@ -236,17 +236,22 @@ public final class Repair {
     }
 
     private Optional<Message> take(Message.Cells answer) {
-        boolean answered = false;
+        int picked = 0;
         for (Prefixes brought : answer.buckets()) {
-            Set<Long> left = wanted.getOrDefault(brought.bucket(), Set.of());
-            if (!left.isEmpty()) {
-                answered |= left.removeAll(Set.copyOf(brought.prefixes()));
+            Set<Long> left = wanted.getOrDefault(brought.bucket(), new HashSet<>());
+            for (long prefix : brought.prefixes()) {
+                picked += left.remove(prefix) ? 1 : 0;
             }
         }
         wanted.values().removeIf(Set::isEmpty);
+        if (answer.entries().size() < picked) {
+            // One has changed again, which is told behind this. It may be any that seems gone: the comparison at the
+            // end tells which are.
+            surplus.clear();
+        }
         answer.entries().forEach(entry -> surplus.remove(entry.key()));
         answer.entries().forEach(this::settle);
-        return answered ? pick() : Optional.empty();
+        return picked > 0 ? pick() : Optional.empty();
     }
 
     /** The rest of what is wanted; when all is here, what the server does not have goes. */
