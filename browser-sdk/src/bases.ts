@@ -34,7 +34,7 @@ export class Bases {
 }
 
 function needsObject(delta: FieldsCell): boolean {
-  return delta.base === null || isTouch(delta);
+  return !delta.base || isTouch(delta);
 }
 
 export function entryOf({ map, key }: PendingOp): string {

@@ -75,7 +75,7 @@ class Tables implements Refs {
         return;
       case 'fields': {
         const { own, groups } = groupFields(cell);
-        if (cell.base !== null) this.#stamp(cell.base.stamp);
+        if (cell.base) this.#stamp(cell.base.stamp);
         for (const index of own) enter(this.names, cell.names[index] as string);
         for (const group of groups) {
           this.#stamp(stampOfField(cell, group[0] as number));
@@ -87,7 +87,7 @@ class Tables implements Refs {
         for (const tag of cell.tags) this.#stamp(tag.stamp);
         return;
       case 'counter':
-        if (cell.folded !== null) this.#ms(cell.folded.ms);
+        if (cell.folded) this.#ms(cell.folded.ms);
         for (const share of cell.shares) this.#stamp(share.stamp);
     }
   }

@@ -70,7 +70,7 @@ function readStamp(reader: CborReader, refs: ReadRefs, last?: Stamp): Stamp {
     refs.newestCounter = counter;
   }
   const stamp = { ms, counter, writer };
-  if (last !== undefined && compareStamps(last, stamp) >= 0) {
+  if (last && compareStamps(last, stamp) >= 0) {
     throw invalidValue('stamps out of order');
   }
   return stamp;
@@ -78,7 +78,7 @@ function readStamp(reader: CborReader, refs: ReadRefs, last?: Stamp): Stamp {
 
 function readMs(reader: CborReader, refs: ReadRefs): number {
   const ms = refs.baseMs + reader.integer();
-  if (ms < 0 || ms > MS_MAX) throw new TopGunError('INVALID_STAMP', 'an integer out of range');
+  if (ms < 0 || ms > MS_MAX) throw new TopGunError('INVALID_STAMP', 'a stamp out of range');
   return ms;
 }
 
@@ -265,12 +265,12 @@ function readTags(reader: CborReader, count: number, refs: ReadRefs): OrCell {
 function readCounter(reader: CborReader, length: number, refs: ReadRefs): CounterCell {
   if (length < 1) throw invalidValue('an empty cell');
   const folded = reader.takeNull() ? null : readFolded(reader, refs);
-  if (folded === null && length === 1) throw invalidValue('an empty cell');
+  if (!folded && length === 1) throw invalidValue('an empty cell');
   const shares: Share[] = [];
   for (let i = 1; i < length; i++) {
     if (reader.array() !== 5) throw invalidValue('a wrong length');
     const stamp = readStamp(reader, refs, shares.at(-1)?.stamp);
-    if (folded !== null && stamp.ms <= folded.ms) throw invalidValue('stamps out of order');
+    if (folded && stamp.ms <= folded.ms) throw invalidValue('stamps out of order');
     shares.push({ stamp, ...readSums(reader) });
   }
   return counterCell(folded, shares);

@@ -96,7 +96,7 @@ function writeFields(writer: CborWriter, key: string, cell: FieldsCell, refs: Re
   writer.array(3 + groups.length);
   writer.text(key);
   writer.integer(FIELDS);
-  if (cell.base === null) writer.null();
+  if (!cell.base) writer.null();
   else writeBase(writer, cell, cell.base, own, refs);
   for (const group of groups) {
     writer.array(3 + 2 * group.length);
@@ -147,18 +147,18 @@ function range(length: number): readonly number[] {
 
 /** The indices of the fields with the base's stamp, and those of the others, one group per stamp. */
 export function groupFields(cell: FieldsCell): FieldGroups {
-  if (cell.stamps === null) return { own: range(cell.names.length), groups: NO_GROUPS };
+  if (!cell.stamps) return { own: range(cell.names.length), groups: NO_GROUPS };
   const own: number[] = [];
   const groups: Map<string, number[]> = new Map();
   for (let i = 0; i < cell.names.length; i++) {
     const stamp = stampOfField(cell, i);
-    if (cell.base !== null && compareStamps(stamp, cell.base.stamp) === 0) {
+    if (cell.base && compareStamps(stamp, cell.base.stamp) === 0) {
       own.push(i);
       continue;
     }
     const name = nameOf(stamp);
     const group = groups.get(name);
-    if (group === undefined) groups.set(name, [i]);
+    if (!group) groups.set(name, [i]);
     else group.push(i);
   }
   const sorted = [...groups.values()].sort((a, b) =>
@@ -179,7 +179,7 @@ function writeCounter(writer: CborWriter, key: string, cell: CounterCell, refs: 
   writer.array(3 + shares.length);
   writer.text(key);
   writer.integer(COUNTER);
-  if (folded === null) writer.null();
+  if (!folded) writer.null();
   else {
     writer.array(3);
     writer.integer(folded.ms - refs.baseMs);

@@ -91,7 +91,7 @@ export function isVisible(cell: Cell, nowMs: number): boolean {
     case 'value':
       return cell.value !== undefined && !isOver(cell.life, nowMs);
     case 'fields':
-      return cell.base?.present === true && !isOver(cell.base.life, nowMs);
+      return !!cell.base?.present && !isOver(cell.base.life, nowMs);
     case 'or':
       return cell.tags.some((tag) => tag.value !== undefined);
     case 'counter':

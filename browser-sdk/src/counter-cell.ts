@@ -37,7 +37,7 @@ export function mergeCounters(a: CounterCell, b: CounterCell): CounterCell {
   const folded = laterFolded(a.folded, b.folded);
   const newer = (cell: CounterCell): readonly Share[] =>
     folded && folded !== cell.folded
-      ? cell.shares.filter(({ stamp }) => stamp.ms > folded.ms)
+      ? cell.shares.filter((share) => share.stamp.ms > folded.ms)
       : cell.shares;
   const shares = mergeByStamp(newer(a), newer(b), mergeShare);
   return folded === a.folded && shares === a.shares ? a : counterCell(folded, shares);
@@ -49,12 +49,12 @@ function mergeShare(a: Share, b: Share): Share {
 }
 
 function laterFolded(a: Folded | null, b: Folded | null): Folded | null {
-  if (a === null || b === null) return a ?? b;
+  if (!a || !b) return a ?? b;
   return (b.ms - a.ms || b.plus - a.plus || b.minus - a.minus) > 0 ? b : a;
 }
 
 export function pruneCounter(cell: CounterCell, frontierMs: number): CounterCell {
-  const passed = cell.shares.filter(({ stamp }) => stamp.ms + SHARE_MS <= frontierMs);
+  const passed = cell.shares.filter((share) => share.stamp.ms + SHARE_MS <= frontierMs);
   if (passed.length === 0) return cell;
   const sums = passed.reduce(add, cell.folded ?? ZERO);
   // The shares are in the order of their stamps and behind what is folded.

@@ -64,7 +64,7 @@ export function isTouch(delta: Cell): boolean {
 
 /** What sets or removes a whole object, as a value: for a key that has held something else; null if it does neither, as a touch. */
 export function wholeOf(cell: Cell): ValueCell | null {
-  if (cell.kind !== 'fields' || cell.base === null || isTouch(cell)) return null;
+  if (cell.kind !== 'fields' || !cell.base || isTouch(cell)) return null;
   const { stamp, present, life } = cell.base;
   return valueCell(stamp, present ? objectOf(cell) : undefined, life);
 }
@@ -159,13 +159,13 @@ function sharesIn(cell: Cell | undefined): readonly Share[] {
 
 /** Touches an entry, also one that has gone idle meanwhile; null if there is none that can. */
 export function touchDelta(cell: Cell | undefined, nowMs: number): Cell | null {
-  if (cell === undefined) return null;
+  if (!cell) return null;
   const { expiresMs, idleMs, touchedMs } = lifeOf(cell);
   const isExpired = expiresMs !== 0 && nowMs >= expiresMs;
   if (idleMs === 0 || nowMs <= touchedMs || isExpired || !isVisible(cell, touchedMs)) return null;
   const life = { expiresMs, idleMs, touchedMs: nowMs };
   if (cell.kind === 'value') return valueCell(cell, cell.value, life);
-  if (cell.kind !== 'fields' || cell.base === null) return null;
+  if (cell.kind !== 'fields' || !cell.base) return null;
   return fieldsCell({ ...cell.base, life }, [], [], null);
 }
 

@@ -27,7 +27,7 @@ export class Expiries {
     if (endMs > nowMs) {
       this.#coming.set(key, endMs);
       this.#nextMs = Math.min(endMs, this.#nextMs);
-    } else if (endMs !== 0) {
+    } else if (endMs) {
       this.#over.set(key, endMs);
       this.#lastMs = Math.max(endMs, this.#lastMs);
     }

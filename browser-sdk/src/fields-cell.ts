@@ -35,7 +35,7 @@ export function fieldsCell(
 }
 
 export function stampOfField(cell: FieldsCell, index: number): Stamp {
-  return (cell.stamps === null ? cell.base?.stamp : cell.stamps[index]) as Stamp;
+  return (cell.stamps ? cell.stamps[index] : cell.base?.stamp) as Stamp;
 }
 
 export function mergeFields(a: FieldsCell, b: FieldsCell): FieldsCell {
@@ -44,10 +44,10 @@ export function mergeFields(a: FieldsCell, b: FieldsCell): FieldsCell {
   const values: (Value | undefined)[] = [];
   const stamps: Stamp[] = [];
   let isA = base === a.base;
-  let isUniform = base !== null;
+  let isUniform = !!base;
   const keep = (cell: FieldsCell, index: number): void => {
     const stamp = stampOfField(cell, index);
-    if (base !== null) {
+    if (base) {
       const order = compareStamps(stamp, base.stamp);
       if (order < 0 || (order === 0 && (!base.present || cell.values[index] === undefined))) {
         if (cell === a) isA = false;
@@ -84,28 +84,28 @@ function compareAt(a: string | undefined, b: string | undefined): number {
 
 /** Past the stamps, the order only matters for touches, and if a writer used a stamp twice. */
 function laterBase(a: Base | null, b: Base | null): Base | null {
-  if (a === null || b === null) return a ?? b;
+  if (!a || !b) return a ?? b;
   const order =
     compareStamps(b.stamp, a.stamp) || +a.present - +b.present || compareLives(b.life, a.life);
   return order > 0 ? b : a;
 }
 
 export function pruneFields(cell: FieldsCell, frontierMs: number): FieldsCell | null {
-  const base = cell.base === null || isPassed(cell.base, frontierMs) ? null : cell.base;
-  if (base !== null && cell.stamps === null) return cell;
+  const base = !cell.base || isPassed(cell.base, frontierMs) ? null : cell.base;
+  if (base && !cell.stamps) return cell;
   const kept: number[] = [];
-  let isUniform = base !== null;
+  let isUniform = !!base;
   for (let i = 0; i < cell.names.length; i++) {
     const stamp = stampOfField(cell, i);
-    const isOfBase = cell.base !== null && compareStamps(stamp, cell.base.stamp) === 0;
+    const isOfBase = !!cell.base && compareStamps(stamp, cell.base.stamp) === 0;
     const stays = isOfBase
-      ? base !== null
-      : stamp.ms > frontierMs || (cell.values[i] !== undefined && base?.present === true);
+      ? !!base
+      : stamp.ms > frontierMs || (cell.values[i] !== undefined && !!base?.present);
     if (!stays) continue;
     kept.push(i);
     isUniform = isUniform && isOfBase;
   }
-  if (base === null && kept.length === 0) return null;
+  if (!base && kept.length === 0) return null;
   if (base === cell.base && kept.length === cell.names.length) return cell;
   return fieldsCell(
     base,
@@ -121,7 +121,7 @@ function isPassed(base: Base, frontierMs: number): boolean {
 
 /** The object that an application sees; frozen, and always the same one. */
 export function objectOf(cell: FieldsCell): Value {
-  if (cell.view !== undefined) return cell.view;
+  if (cell.view) return cell.view;
   const object: { [name: string]: Value } = {};
   for (let i = 0; i < cell.names.length; i++) {
     const value = cell.values[i];

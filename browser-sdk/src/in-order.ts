@@ -5,7 +5,7 @@
 export function inOrder(): <T>(value: T | Promise<T>, action: (value: T) => void) => void {
   let last: Promise<void> | undefined;
   return (value, action) => {
-    if (last === undefined && !(value instanceof Promise)) {
+    if (!last && !(value instanceof Promise)) {
       action(value);
       return;
     }

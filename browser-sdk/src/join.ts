@@ -17,7 +17,7 @@ const NOTHING = deleteDelta('fields', { ms: 0, counter: 0, writer: '0' });
  * the lower number wins whole, everywhere. Gives `a` itself when `b` adds nothing.
  */
 export function join(a: Cell | undefined, b: Cell): Cell {
-  if (a === undefined) return b;
+  if (!a) return b;
   if (a.kind === b.kind) return merge(a, b);
   return KINDS[a.kind] < KINDS[b.kind] ? a : b;
 }
@@ -28,7 +28,7 @@ export function join(a: Cell | undefined, b: Cell): Cell {
  */
 export function overlay(cell: Cell | undefined, delta: Cell): Cell {
   if (touchesNothing(cell, delta)) return cell ?? NOTHING;
-  if (cell === undefined || cell.kind === delta.kind) return join(cell, delta);
+  if (!cell || cell.kind === delta.kind) return join(cell, delta);
   return join(wholeOf(cell) ?? cell, wholeOf(delta) ?? delta);
 }
 

@@ -14,10 +14,8 @@ export async function takeLease(name: string): Promise<(() => void) | undefined>
 
 function takeLock(name: string): Promise<(() => void) | undefined> {
   return new Promise((resolve, reject) => {
-    const held = async (lock: Lock | null): Promise<void> => {
-      if (lock === null) resolve(undefined);
-      else await new Promise<void>((end) => resolve(endsWithPage(end)));
-    };
+    const held = (lock: Lock | null): unknown =>
+      lock ? new Promise<void>((end) => resolve(endsWithPage(end))) : resolve(undefined);
     navigator.locks.request(name, { ifAvailable: true }, held).catch(reject);
   });
 }

@@ -139,7 +139,7 @@ export class Link {
   #goOn(): number {
     if (this.#addresses.next()) return Math.random() * HOP_JITTER_MS;
     const [ignored] = this.#addresses.ignored;
-    if (ignored !== undefined) this.#listener.onError(invalidOption(`${ignored} lacks TLS`));
+    if (ignored) this.#listener.onError(invalidOption(`${ignored} lacks TLS`));
     return backOffMs(this.#attempt++, Math.random());
   }
 
@@ -224,7 +224,7 @@ export class Link {
       const text = reason || 'too large for the server';
       this.#listener.onError(new TopGunError('VALUE_TOO_LARGE', text));
     }
-    if (refusal === undefined) this.dispatch('lost');
+    if (!refusal) this.dispatch('lost');
     else this.#refused(refusal, reason);
   }
 
@@ -242,7 +242,7 @@ export class Link {
   }
 
   #receive(frame: Uint8Array | undefined): void {
-    if (frame === undefined) {
+    if (!frame) {
       this.dispatch('lost');
       return;
     }

@@ -2,7 +2,7 @@ import type { Unsubscribe } from './api.ts';
 
 /** Those who want to be told of something. */
 export class Listeners<T> {
-  readonly #listeners: Set<{ readonly tell: (event: T) => void }> = new Set();
+  readonly #listeners: Set<(event: T) => void> = new Set();
 
   get size(): number {
     return this.#listeners.size;
@@ -10,7 +10,7 @@ export class Listeners<T> {
 
   /** Each call is a subscription of its own, also of one function. */
   subscribe(tell: (event: T) => void): Unsubscribe {
-    const listener = { tell };
+    const listener = (event: T): void => tell(event);
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -20,7 +20,7 @@ export class Listeners<T> {
     for (const listener of [...this.#listeners]) {
       if (!this.#listeners.has(listener)) continue;
       try {
-        listener.tell(event);
+        listener(event);
       } catch (error) {
         queueMicrotask(() => {
           throw error;

@@ -46,7 +46,7 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
 
 function isToBeTouched(replica: Replica, key: string): boolean {
   const cell = replica.expiries.has(key) ? replica.cell(key) : undefined;
-  if (cell === undefined) return false;
+  if (!cell) return false;
   const { idleMs, touchedMs } = lifeOf(cell);
   return idleMs !== 0 && replica.nowMs() >= touchedMs + idleMs * TOUCH_AFTER;
 }

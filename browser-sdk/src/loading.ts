@@ -14,7 +14,7 @@ export async function loadKept(store: Store, replica: Replica, clock: HybridCloc
   let since = performance.now();
   for (const { partition, position, block } of await store.readMap(replica.name)) {
     const slice = replica.slices[partition];
-    if (slice === undefined) continue;
+    if (!slice) continue;
     const { entries, newestMs, newestCounter } = readBlock(
       new CborReader(block, KEPT_LIMITS),
       true,

@@ -59,7 +59,7 @@ export class Notices {
     clearTimeout(this.#expiryTimer);
     if (this.#isClosed) return;
     let next = Infinity;
-    for (const { nextExpiryMs } of this.#replicas()) next = Math.min(nextExpiryMs, next);
+    for (const replica of this.#replicas()) next = Math.min(replica.nextExpiryMs, next);
     if (next === Infinity) return;
     const inMs = Math.min(
       TIMER_MAX_MS,

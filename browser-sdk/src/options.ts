@@ -32,8 +32,8 @@ export function isSecure(url: string): boolean {
 
 export function webSocketOf(options: ClientOptions): WebSocketClass {
   const found = options.WebSocket ?? (globalThis.WebSocket as WebSocketClass | undefined);
-  if (found !== undefined) return found;
-  throw invalidOption('no WebSocket: pass a class in');
+  if (!found) throw invalidOption('no WebSocket: pass a class in');
+  return found;
 }
 
 /** By their numbers on the wire, from 1 on. */

@@ -45,7 +45,7 @@ export function pruneTags(cell: OrCell, frontierMs: number): OrCell | null {
 
 /** The values that an application sees, each once, oldest first; frozen, and always the same list. */
 export function valuesOf(cell: OrCell): readonly Value[] {
-  if (cell.view !== undefined) return cell.view;
+  if (cell.view) return cell.view;
   const values: Map<string, Value> = new Map();
   for (const { value } of cell.tags) if (value !== undefined) values.set(identityOf(value), value);
   cell.view = Object.freeze([...values.values()]);
@@ -62,7 +62,7 @@ export function identityOf(value: Value | undefined): string {
   // V8 hashes numbers without a seed, so they may be chosen to share a hash.
   if (typeof value !== 'object' || value === null) return `\ud801${typeof value}${value}`;
   let identity = identities.get(value);
-  if (identity === undefined) {
+  if (!identity) {
     const bytes = encodeValue(value);
     identity = '\ud800';
     for (let at = 0; at < bytes.length; at += ARGUMENTS_MAX) {

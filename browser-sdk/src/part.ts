@@ -77,7 +77,7 @@ export class Part {
     for (const { slices, part } of this.#siblings()) {
       const { cells } = slices[partition] as Slice;
       const cell = part?.whole(cells, key) ?? cells.get(key);
-      if (cell !== undefined) known = join(known, cell);
+      if (cell) known = join(known, cell);
     }
     return known;
   }
@@ -85,7 +85,7 @@ export class Part {
   /** What to show of an entry with own writes, if it has left: nothing, unless all that it is now is known. */
   behind(key: string, cell: Cell): Cell {
     const departed = this.departed(key);
-    if (departed === undefined) return cell;
+    if (!departed) return cell;
     // Not for fields: of these a part has come, which is not to be taken for a whole value.
     const all = departed.kind === 'value' ? overlay(departed, cell) : join(departed, cell);
     return isStillWhole(cell, all) ? all : departed;

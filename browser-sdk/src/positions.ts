@@ -9,7 +9,7 @@ const NOWHERE: Position = { storeId: '0000000000000000', incarnation: 0, seq: 0 
 export function positionsOf(replica: Replica): readonly PositionGroup[] | null {
   const groups: Map<string, PositionGroup & { readonly seqs: number[] }> = new Map();
   replica.slices.forEach((slice, partition) => {
-    if (slice.position === null && slice.cells.size === 0) return;
+    if (!slice.position && slice.cells.size === 0) return;
     const { storeId, incarnation, seq } = slice.position ?? NOWHERE;
     const name = `${storeId} ${incarnation}`;
     const group = groups.get(name) ?? { storeId, incarnation, seqs: [] };

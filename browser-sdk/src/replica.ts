@@ -228,7 +228,7 @@ export class Replica {
   put(partition: number, key: string, cell: Cell | undefined): void {
     const before = this.#cellIn(partition, key);
     const { cells } = this.slices[partition] as Slice;
-    if (cell === undefined) cells.delete(key);
+    if (!cell) cells.delete(key);
     else this.#keep(cells, key, cell);
     this.dirty.add(partition);
     this.#show(partition, key, before);
@@ -238,7 +238,7 @@ export class Replica {
   prune(partition: number, frontierMs: number): void {
     const slice = this.slices[partition] as Slice;
     slice.prunedMs = frontierMs;
-    if (frontierMs === 0) return;
+    if (!frontierMs) return;
     this.part?.prune(partition, frontierMs);
     for (const [key, cell] of slice.cells) {
       if (cell instanceof UnreadFields) continue; // it is there for good
@@ -369,13 +369,13 @@ export class Replica {
   }
 
   #count(key: string, before: Cell | undefined, after: Cell | undefined): boolean {
-    const wasCounted = before !== undefined && this.#isCounted(key, before);
-    const endMs = after === undefined ? 0 : endMsOf(lifeOf(after));
+    const wasCounted = !!before && this.#isCounted(key, before);
+    const endMs = after ? endMsOf(lifeOf(after)) : 0;
     const nowMs = endMs && this.nowMs();
-    const isShown = after !== undefined && this.#isOurs(after) && isVisible(after, 0);
+    const isShown = !!after && this.#isOurs(after) && isVisible(after, 0);
     this.expiries.set(key, isShown ? endMs : 0, nowMs);
     const isCounted = isShown && (endMs === 0 || endMs > nowMs);
-    if (endMs !== 0) this.#onTouched(this);
+    if (endMs) this.#onTouched(this);
     this.size += (isCounted ? 1 : 0) - (wasCounted ? 1 : 0);
     // A set or a counter may be large: it is compared only where that could spare a listener.
     const isCompared = this.kind === 'map' || (this.isWatched && !this.#changed.has(key));

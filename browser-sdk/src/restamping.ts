@@ -30,7 +30,7 @@ export function restampAll(
   if (future.length === 0 && clock.highWaterMs <= limitMs) return touches;
   clock.rewind();
   const moving = new Set(future);
-  const staying = ops.filter((op) => !moving.has(op)).map(({ stamp }) => stamp);
+  const staying = ops.filter((op) => !moving.has(op)).map((op) => op.stamp);
   for (const { ms, counter } of staying.sort(compareStamps)) {
     // The clock may be ahead of the limit by what it has seen, and must not give out again what is in use there.
     if (ms <= Math.max(limitMs, clock.highWaterMs)) clock.observe(ms, counter);
@@ -41,7 +41,7 @@ export function restampAll(
     const name = nameOf(op.stamp);
     const stamp = renamed.get(name) ?? clock.next();
     renamed.set(name, stamp);
-    if (op.by !== 0) {
+    if (op.by) {
       recount(op, stamp, shares);
       continue;
     }
@@ -129,7 +129,7 @@ function movable(ops: readonly PendingOp[], limitMs: number): PendingOp[] {
 
 /** The share of a counter, the tags that an operation adds or removes, or the entry that it touches or that may be touched. */
 function namesIn(op: PendingOp): string[] {
-  if (op.by !== 0) return [nameOf(op.stamp)];
+  if (op.by) return [nameOf(op.stamp)];
   if (lifeOf(op.cell).idleMs !== 0) return [nameOf(stampOfDelta(op.cell, ''))];
-  return op.cell.kind === 'or' ? op.cell.tags.map(({ stamp }) => nameOf(stamp)) : [];
+  return op.cell.kind === 'or' ? op.cell.tags.map((tag) => nameOf(tag.stamp)) : [];
 }

@@ -51,8 +51,7 @@ export function isSelected(cell: Cell, wanted: Wanted): boolean {
   if (cell.kind === 'fields') {
     const { base, names, values } = cell;
     return (
-      base?.present === true &&
-      wanted.every(([field, value]) => values[names.indexOf(field)] === value)
+      !!base?.present && wanted.every(([field, value]) => values[names.indexOf(field)] === value)
     );
   }
   const object = cell.kind === 'value' ? cell.value : undefined;

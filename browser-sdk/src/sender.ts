@@ -107,7 +107,7 @@ export class Sender {
    * Takes over what is new of a writer that is gone, as another tab or this page before a reload. Where another tab sends for it, only
    * what the server has: that one may never open the map.
    */
-  async adopt(store: Store, writer: string, isLeased = false): Promise<void> {
+  async adopt(store: Store, writer: string, isLeased?: boolean): Promise<void> {
     const { clock, otherTabs } = this.#settings;
     const taken: PendingOp[] = [];
     for (const stored of await store.readOps(writer)) {
@@ -158,7 +158,7 @@ export class Sender {
   postdate(byMs: number): void {
     const { clock, replicasOf } = this.#settings;
     clock.postdate(byMs);
-    const own = [...this.outbox.all()].filter(({ isAdopted }) => !isAdopted);
+    const own = [...this.outbox.all()].filter((op) => !op.isAdopted);
     this.#recut(postdateAll(own, byMs, ({ map, key }) => replicasOf(map)[0]?.cell(key)));
   }
 
@@ -183,7 +183,7 @@ export class Sender {
       const op = this.outbox.get(opId);
       if (op?.state !== 'in-flight') continue;
       const isUnknown = code === 'NOT_PERSISTED' || code === 'OVERLOADED';
-      op.mayBeTaken = isUnknown || op.isTaken === true;
+      op.mayBeTaken = isUnknown || !!op.isTaken;
       const mayLackObject = code === 'FORBIDDEN' || code === 'STALE';
       if (isUnknown || (mayLackObject && (op.mayBeEarly || this.#isEarly(op)))) {
         untaken.push(op);
@@ -321,11 +321,11 @@ export class Sender {
       if (whole) {
         op.cell = whole;
         wholes.push(op);
-      } else if (op.by !== 0 && coming.has(nameOf(op.stamp))) this.#postponed.hold(op);
+      } else if (op.by && coming.has(nameOf(op.stamp))) this.#postponed.hold(op);
       else gone.push(op);
     }
     const { otherTabs, replicasOf } = this.#settings;
-    rollBack([...gone, ...otherTabs.shownOf(gone.map(({ name }) => name))], replicasOf);
+    rollBack([...gone, ...otherTabs.shownOf(gone.map((op) => op.name))], replicasOf);
     for (const op of gone) this.outbox.remove(op);
     this.#recut([...wholes, ...uncount(new Set(gone), this.outbox.all())]);
     // Last: who is told may write at once, and goes on from what is shown.
@@ -366,9 +366,9 @@ export class Sender {
     this.#restampFuture(serverMs);
     for (const op of refused) {
       if (op.state === 'saving') op.backsOff = true;
-      else if (op.by !== 0) this.#postponed.hold(op);
+      else if (op.by) this.#postponed.hold(op);
     }
-    this.#postponed.backOff(refused.filter((op) => op.state !== 'saving' && op.by === 0));
+    this.#postponed.backOff(refused.filter((op) => op.state !== 'saving' && !op.by));
   }
 
   /** Stamps again what would be refused as from the future, and stores it before it is sent. */

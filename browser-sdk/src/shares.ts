@@ -13,7 +13,7 @@ export function sharesOf(
   isMeant: (op: PendingOp) => boolean,
 ): ReadonlySet<string> {
   const names: Set<string> = new Set();
-  for (const op of ops) if (op.by !== 0 && isMeant(op)) names.add(nameOf(op.stamp));
+  for (const op of ops) if (op.by && isMeant(op)) names.add(nameOf(op.stamp));
   return names;
 }
 
@@ -22,12 +22,12 @@ export function contained(accepted: readonly PendingOp[], all: Iterable<PendingO
   const lastIds: Map<string, number> = new Map();
   for (const op of accepted) {
     const name = nameOf(op.stamp);
-    if (op.by !== 0) lastIds.set(name, Math.max(op.id, lastIds.get(name) ?? 0));
+    if (op.by) lastIds.set(name, Math.max(op.id, lastIds.get(name) ?? 0));
   }
   if (lastIds.size === 0) return [];
   const isAccepted = new Set(accepted);
   return [...all].filter(
-    (op) => op.by !== 0 && op.id < (lastIds.get(nameOf(op.stamp)) ?? 0) && !isAccepted.has(op),
+    (op) => op.by && op.id < (lastIds.get(nameOf(op.stamp)) ?? 0) && !isAccepted.has(op),
   );
 }
 
@@ -43,7 +43,7 @@ export function recount(op: PendingOp, stamp: Stamp, shares: Map<Stamp, Share>):
 export function uncount(refused: ReadonlySet<PendingOp>, rest: Iterable<PendingOp>): PendingOp[] {
   const gone: Map<string, Sums> = new Map();
   const changed: PendingOp[] = [];
-  const all = [...refused, ...rest].filter((op) => op.by !== 0).sort((a, b) => a.id - b.id);
+  const all = [...refused, ...rest].filter((op) => op.by).sort((a, b) => a.id - b.id);
   for (const op of all) {
     const name = nameOf(op.stamp);
     const sums = gone.get(name) ?? ZERO;

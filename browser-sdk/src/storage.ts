@@ -115,10 +115,10 @@ export class Storage {
     try {
       // Not before the client is made, which is told of an error.
       await undefined;
-      if (!isCustom && globalThis.indexedDB === undefined) return await this.#open('memory');
+      if (!isCustom && !globalThis.indexedDB) return await this.#open('memory');
       // Held before anything is stored, or another tab would take it for left behind.
       const release = await takeLease(this.#leaseName(this.#writer));
-      if (release !== undefined) this.#releases.set(this.#writer, release);
+      if (release) this.#releases.set(this.#writer, release);
       return await this.#openAs(isCustom ? 'custom' : 'indexeddb', store);
     } catch (error) {
       // As a browser in private mode, which has IndexedDB and refuses to open it.

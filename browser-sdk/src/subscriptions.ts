@@ -209,7 +209,7 @@ export class Subscriptions {
     for (const { replica } of this.#subscriptions.values()) {
       const slice = replica.slices[partition];
       if (!slice?.isCaughtUp) continue;
-      if (slice.position === null || isBefore(slice.position, position)) slice.position = position;
+      if (!slice.position || isBefore(slice.position, position)) slice.position = position;
       // A change that came late may bring back what its store had forgotten by then.
       else if (isBefore(position, slice.position)) replica.prune(partition, slice.prunedMs);
     }
@@ -321,7 +321,7 @@ function reach({ replica, repairs }: Subscription, partition: number, position: 
   const slice = replica.slices[partition] as Slice;
   if (repairs.has(partition)) return;
   // A position alone is not worth a rewrite of the slice; the first one is.
-  if (slice.position === null) replica.dirty.add(partition);
+  if (!slice.position) replica.dirty.add(partition);
   slice.position = position;
   slice.isCaughtUp = true;
 }

@@ -111,7 +111,7 @@ export class Writes {
   ): Omit<Write, 'id'> {
     try {
       const delta = this.#deltaOf(replica, key, stamp, make);
-      if (delta === null) return nothingToDo(stamp, this.#lastRemoval(replica, key));
+      if (!delta) return nothingToDo(stamp, this.#lastRemoval(replica, key));
       return this.#sender.submit({ id, map: replica.map, key, cell: delta, stamp, by });
     } catch (error) {
       if (!(error instanceof TopGunError)) throw error;
