@@ -31,6 +31,7 @@ beforeEach(() => {
     clock: new HybridClock(Date.now, 'w'),
     keepsCells: () => true,
     isLive: () => true,
+    onSaved: () => {},
     onError: () => {},
   });
 });

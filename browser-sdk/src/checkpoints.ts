@@ -3,7 +3,7 @@ import type { HybridClock } from './clock.ts';
 import { storageFailed, type TopGunError } from './error.ts';
 import { pause } from './pause.ts';
 import type { Replica } from './replica.ts';
-import type { OpName, Store, StoredSlice } from './store.ts';
+import type { Checkpoint, OpName, Store, StoredSlice } from './store.ts';
 import { peek } from './unread-fields.ts';
 
 const QUIET_MS = 250;
@@ -29,6 +29,8 @@ export interface CheckpointSettings {
   readonly clock: HybridClock;
   readonly keepsCells: () => boolean;
   readonly isLive: () => boolean;
+  /** Told of the operations whose records have gone. */
+  readonly onSaved: (ops: readonly OpName[]) => void;
   /** Called when saving fails, and with nothing whenever it works. */
   readonly onError: (error: TopGunError | undefined) => void;
 }
@@ -107,19 +109,21 @@ export class Checkpoints {
     const settled = this.#settled.splice(0);
     const dirty = this.#dirty();
     if (settled.length === 0 && dirty.length === 0) return;
+    const commit = (rest: Omit<Checkpoint, 'settled'>): Promise<void> =>
+      store.commit({ ...rest, settled }).then(() => this.#settings.onSaved(settled));
     try {
       const slices = await this.#pack(dirty, atOnce);
       const { clock } = this.#settings;
       // It goes back to what this page has seen, which may be older than what others have stored.
       const clockMs = Math.max(clock.highWaterMs, clock.isRewound ? clock.nowMs() : 0);
-      await store.commit({ slices, settled, clockMs, isRewound: clock.isRewound });
+      await commit({ slices, clockMs, isRewound: clock.isRewound });
       this.#settings.onError(undefined);
     } catch (error) {
       this.#settings.onError(storageFailed(error));
       // Chromium counts what a transaction writes and not what it frees: an outbox that has filled the disk would stay.
       // The server sends again what these made, as the positions stay, too.
       const isFull = (error as Error).name === 'QuotaExceededError';
-      const freed = isFull ? store.commit({ slices: [], settled, clockMs: 0 }) : Promise.reject();
+      const freed = isFull ? commit({ slices: [], clockMs: 0 }) : Promise.reject();
       for (const [replica, partition] of dirty) replica.dirty.add(partition);
       // A replica that was let go of is kept for as long as records wait for it: on a disk that stays full they would pile up.
       await freed.catch(() => {

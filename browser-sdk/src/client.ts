@@ -145,6 +145,7 @@ export class TopGunClient implements Client {
       ...common,
       replicas: () => this.#maps.all(),
       isLive: () => this.#link.state === 'live',
+      onSaved: (ops) => this.#otherTabs.onSaved(ops),
       onError: (error) => this.#connection.failStorage(error),
     });
     this.#subscriptions = new Subscriptions(this.#clock, send);
@@ -174,7 +175,7 @@ export class TopGunClient implements Client {
     this.outbox = this.#makeOutbox();
     this.#listenToPage('addEventListener');
     void this.#storage.store.then(() => {
-      if (this.storage === 'indexeddb' && this.#closing === undefined) {
+      if (this.storage === 'indexeddb' && !this.#closing) {
         this.#otherTabs.open(databaseName);
       }
     });
@@ -231,6 +232,7 @@ export class TopGunClient implements Client {
 
   #onForgotten(): void {
     showNeverAgain();
+    this.#otherTabs.close(); // at once: the next person's client would be told what is not saved
     void this.close();
     const error = new TopGunError('FORGOTTEN', 'forget() was called');
     this.#sender.forget(error);
@@ -303,7 +305,7 @@ export class TopGunClient implements Client {
     this.#subscriptions.goLive(this.#limits);
     this.#sender.goLive(welcome);
     this.#adopt();
-    if (this.#ack !== undefined && this.#ack > welcome.highestLevel) {
+    if (this.#ack && this.#ack > welcome.highestLevel) {
       // No error: the next node that joins may end it.
       warn(`writes wait: the server reaches ${LEVELS[welcome.highestLevel - 1]} only`);
     }
@@ -339,8 +341,8 @@ export class TopGunClient implements Client {
         this.#connection.fail(new TopGunError(message.code, message.text));
       }
     }
-    for (const { dirty } of this.#maps.all()) {
-      if (dirty.size > 0) this.#checkpoints.touch();
+    for (const replica of this.#maps.all()) {
+      if (replica.dirty.size > 0) this.#checkpoints.touch();
     }
   }
 

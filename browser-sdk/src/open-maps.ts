@@ -129,7 +129,7 @@ export class OpenMaps {
   #replica(name: string, kind: MapKind): Replica {
     const known = this.#replicas.get(name);
     if (known?.kind === kind) return known;
-    if (known !== undefined) {
+    if (known) {
       throw new TopGunError('KIND_MISMATCH', `${name} is another kind of map`);
     }
     const { clock, limits, sender, otherTabs, touched } = this.#settings;
@@ -146,9 +146,7 @@ export class OpenMaps {
       (map) => this.of(map),
     );
     this.#replicas.set(name, replica);
-    for (const op of sender.outbox.all())
-      if (op.map === replica.map) replica.addPending(op.key, op);
-    otherTabs.join(replica);
+    otherTabs.join(replica, sender.outbox.all());
     void this.#load(replica);
     return replica;
   }

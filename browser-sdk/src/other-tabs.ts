@@ -8,18 +8,23 @@ import type { Replica } from './replica.ts';
 import { areSame } from './stamped.ts';
 import { keyOf, type OpName, type Store, type StoredOp } from './store.ts';
 import { pendingOf, storedOf } from './stored-op.ts';
+import { BORROWED_MS } from './strays.ts';
 
 interface Settled extends OpName {
   readonly isConfirmed: boolean;
 }
 
-/** What one tab tells the others. A later version of it needs a channel of another name. */
+/** What one tab tells the others. Earlier versions pass over fields that they do not know; any other change needs a channel of another name. */
 interface Word {
   /** Of a new tab: the others are to tell what they have. */
-  readonly isNew: boolean;
+  readonly isNew?: boolean;
   /** What is stored and not confirmed, as it is now. */
   readonly ops: readonly StoredOp[];
   readonly settled: readonly Settled[];
+  /** For a new tab: what is confirmed and waits for a checkpoint. */
+  readonly unsaved?: readonly StoredOp[];
+  /** What a checkpoint has taken out of the stored outbox. */
+  readonly saved?: readonly OpName[];
 }
 
 /** What `OtherTabs` works with. */
@@ -32,7 +37,8 @@ export interface OtherTabsSettings {
 
 /**
  * What other tabs of this browser have written and the server has not confirmed: shown here as well, and sent by them. Of one that is
- * gone it stays until somebody has taken it over and tells what became of it.
+ * gone it stays until somebody has taken it over and tells what became of it. What is confirmed stays known until it is saved: a map that
+ * is loaded in between would lack it, and might be stored so over the one that has it.
  */
 export class OtherTabs {
   readonly bases: Bases = new Bases();
@@ -41,6 +47,8 @@ export class OtherTabs {
   readonly #told: Map<string, PendingOp> = new Map();
   readonly #shown: Map<string, PendingOp> = new Map();
   readonly #settled: Settled[] = [];
+  /** What is confirmed and not known to be saved, the oldest first, and since when by `performance.now()`. */
+  readonly #unsaved: Map<string, readonly [PendingOp, number]> = new Map();
   #channel: BroadcastChannel | undefined;
 
   constructor(settings: OtherTabsSettings) {
@@ -59,16 +67,21 @@ export class OtherTabs {
     this.#channel = undefined;
   }
 
-  /** Shows in a new replica what is known of its map. */
-  join(replica: Replica): void {
-    for (const op of this.#shown.values()) {
+  /** Shows in a new replica what is known of its map; `own` is the outbox of this tab. */
+  join(replica: Replica, own: Iterable<PendingOp>): void {
+    this.#expire();
+    for (const [op] of this.#unsaved.values()) {
+      // Only those of others, which have no id: its own this tab saves before it loads a map anew, or keeps as strays.
+      if (op.map === replica.map && !op.id) removeFrom(replica, op, true);
+    }
+    for (const op of [...own, ...this.#shown.values()]) {
       if (op.map === replica.map) replica.addPending(op.key, op);
     }
   }
 
   /** Operations that this tab sends are stored as they are now: if it goes, another one takes them over. */
   tell(ops: readonly PendingOp[]): void {
-    if (!this.#channel || ops.length === 0) return;
+    if (ops.length === 0 || !this.#channel) return;
     for (const op of ops) this.#told.set(keyOf(op.name), op);
     // Else it lies over the same and goes with it.
     this.#takeBack(ops.filter((op) => !this.#shows(op.name, op.bytes)).map((op) => op.name));
@@ -76,13 +89,18 @@ export class OtherTabs {
   }
 
   /** An operation of this tab is confirmed or rolled back, or is not stored as it is now. */
-  settle({ name }: PendingOp, isConfirmed: boolean): void {
-    if (!this.#told.delete(keyOf(name))) return;
-    this.#drop(name, isConfirmed);
-    if (this.#settled.length === 0) {
-      queueMicrotask(() => this.#say({ settled: this.#settled.splice(0) }));
-    }
-    this.#settled.push({ ...name, isConfirmed });
+  settle(op: PendingOp, isConfirmed: boolean): void {
+    if (!this.#told.delete(keyOf(op.name))) return;
+    this.#drop(op.name, isConfirmed);
+    if (isConfirmed) this.#keep(op);
+    if (this.#settled.push({ ...op.name, isConfirmed }) > 1) return;
+    queueMicrotask(() => this.#say({ settled: this.#settled.splice(0) }));
+  }
+
+  /** A checkpoint of this tab has taken these out of the stored outbox: into slices, unless the disk is full. */
+  onSaved(saved: readonly OpName[]): void {
+    for (const name of saved) this.#unsaved.delete(keyOf(name));
+    if (saved.length > 0) this.#say({ saved });
   }
 
   /** What is shown here under these names; also of what this tab has taken over since. */
@@ -96,27 +114,51 @@ export class OtherTabs {
    */
   async review(store: Store): Promise<void> {
     const ops = new Map(this.#shown);
-    for (const writer of new Set(Array.from(ops.values(), ({ name }) => name.writer))) {
+    for (const writer of new Set([...ops.values()].map((op) => op.name.writer))) {
       for (const op of await store.readOps(writer)) if (!op.isDone) ops.delete(keyOf(op));
     }
     // Only then has the server told what it has taken.
-    const isTold = ({ map }: PendingOp): boolean =>
-      this.#settings.replicasOf(map).every(({ status }) => status === 'synced');
-    this.#takeBack([...ops.values()].filter(isTold).map(({ name }) => name));
+    const isTold = (op: PendingOp): boolean =>
+      this.#settings.replicasOf(op.map).every((replica) => replica.status === 'synced');
+    this.#takeBack([...ops.values()].filter(isTold).map((op) => op.name));
   }
 
   #say(word: Partial<Word>): void {
-    this.#channel?.postMessage({ isNew: false, ops: [], settled: [], ...word } satisfies Word);
+    this.#channel?.postMessage({ ops: [], settled: [], ...word } satisfies Word);
   }
 
-  #hear({ isNew, ops, settled }: Word): void {
+  #hear({ isNew, ops, settled, unsaved = [], saved = [] }: Word): void {
+    this.#expire();
+    for (const stored of unsaved) {
+      // All hear what a new one is told.
+      if (this.#unsaved.has(keyOf(stored))) continue;
+      this.#show(stored);
+      this.#drop(stored, true);
+    }
     // Two may have taken over the same.
     const news = ops.filter((op) => !this.#told.has(keyOf(op)) && !this.#shows(op, op.cell));
     this.#takeBack(news);
     for (const stored of news) this.#show(stored);
-    this.#takeBack(settled.filter(({ isConfirmed }) => !isConfirmed));
+    this.#takeBack(settled.filter((op) => !op.isConfirmed));
     for (const name of settled) this.#drop(name, true);
-    if (isNew) this.#say({ ops: Array.from(this.#told.values(), storedOf) });
+    for (const name of saved) this.#unsaved.delete(keyOf(name));
+    if (!isNew) return;
+    this.#say({
+      ops: [...this.#told.values()].map(storedOf),
+      unsaved: [...this.#unsaved.values()].flatMap(([op]) => (op.id ? storedOf(op) : [])),
+    });
+  }
+
+  #keep(op: PendingOp): void {
+    this.#unsaved.set(keyOf(op.name), [op, performance.now()]);
+  }
+
+  /** A page may go before it has saved, or has said so; and a selection would show such a write though others have written over it. */
+  #expire(): void {
+    for (const [key, [, sinceMs]] of this.#unsaved) {
+      if (sinceMs + BORROWED_MS > performance.now()) break;
+      this.#unsaved.delete(key);
+    }
   }
 
   #show(stored: StoredOp): void {
@@ -148,12 +190,15 @@ export class OtherTabs {
     if (!op) return;
     this.#shown.delete(key);
     this.bases.remove(op);
-    const partition = partitionOf(op.key);
-    for (const replica of this.#settings.replicasOf(op.map)) {
-      const wasDirty = replica.dirty.has(partition);
-      replica.removePending(op.key, op, isConfirmed);
-      // Whose write it is saves it; what is here may be less than that one has, unless it is all that the server has.
-      if (!wasDirty && !replica.slices[partition]?.isCaughtUp) replica.dirty.delete(partition);
-    }
+    if (isConfirmed) this.#keep(op);
+    for (const replica of this.#settings.replicasOf(op.map)) removeFrom(replica, op, isConfirmed);
   }
+}
+
+function removeFrom(replica: Replica, op: PendingOp, isConfirmed: boolean): void {
+  const partition = partitionOf(op.key);
+  const wasDirty = replica.dirty.has(partition);
+  replica.removePending(op.key, op, isConfirmed);
+  // Whose write it is saves it; what is here may be less than that one has, unless it is all that the server has.
+  if (!wasDirty && !replica.slices[partition]?.isCaughtUp) replica.dirty.delete(partition);
 }

@@ -33,6 +33,7 @@ function save(store: MemoryStore): Promise<void> {
     clock,
     keepsCells: () => true,
     isLive: () => true,
+    onSaved: () => {},
     onError: () => {},
   }).save(false);
 }

@@ -8,13 +8,13 @@ import type { Replica } from './replica.ts';
 
 /** Who comes so late is not asked any more: what was removed since may be forgotten. */
 const KEPT_MS = 7 * 86_400_000;
-/** Of one that another tab keeps this one does not learn when it is in a slice, and may have been written over there. */
-const BORROWED_MS = 60_000;
+/** For how long a confirmed write of another tab is merged into what is loaded: later it may be in a slice, and written over there. */
+export const BORROWED_MS = 60_000;
 /** Beyond that some go: they only serve a page that has no network. */
 const OPS_MAX = 5_000;
 
 /** Until when an operation is merged, and whether its record is another tab's to delete. */
-type Term = readonly [untilMs: number, isBorrowed?: boolean];
+type Term = readonly [untilMs: number, isBorrowed?: boolean | undefined];
 
 /**
  * Operations that the server has while no slice of this browser does, as their map is not loaded here, nor a selection of it. They stay
@@ -46,7 +46,7 @@ export class Strays {
   }
 
   /** An operation that was kept so, as by an earlier page. */
-  add(op: PendingOp, replicas: readonly Replica[], nowMs: number, isBorrowed = false): void {
+  add(op: PendingOp, replicas: readonly Replica[], nowMs: number, isBorrowed?: boolean): void {
     if (nowMs - op.at > KEPT_MS) this.#settled(op);
     else if (areLoaded(replicas)) this.#join([op], replicas);
     else this.#keep(op, [nowMs + (isBorrowed ? BORROWED_MS : KEPT_MS), isBorrowed]);
@@ -102,5 +102,5 @@ export function voided(op: PendingOp): PendingOp {
 }
 
 function areLoaded(replicas: readonly Replica[]): boolean {
-  return replicas.length > 0 && replicas.every(({ status }) => status !== 'loading');
+  return replicas.length > 0 && replicas.every((replica) => replica.status !== 'loading');
 }
