@@ -85,6 +85,20 @@ class Tab {
     setTimeout(() => socket.close(), afterMs);
   }
 
+  /** The sets, of a map that stays open from then on until `done`. */
+  async openTags(): Promise<{ read(): Entries; done(): void }> {
+    const tags = this.client.getORMap('tags');
+    const end = tags.subscribe(() => {});
+    await tags.loaded;
+    return {
+      read: () => Object.fromEntries(tags.entries()),
+      done: () => {
+        end();
+        this.client.release(tags.name);
+      },
+    };
+  }
+
   look(): Sight {
     const shown = [...this.#shown.values()];
     const areSynced = shown.every(({ live }) => live.status === 'synced');

@@ -52,14 +52,15 @@ export class History {
     }
   }
 
+  /** Those of some members that are not in their sets, though nobody was asked to remove them. */
+  lacking(members: Iterable<string>, tags: Entries): string[] {
+    const found = membersOf(tags);
+    return [...members].filter((name) => !found.has(name) && !this.asked.removed.has(name));
+  }
+
   *#judgeTags(tags: Entries): Iterable<string> {
-    const found = new Set(
-      Object.entries(tags).flatMap(([key, all]) => (all as string[]).map((it) => `${key} ${it}`)),
-    );
-    for (const name of this.kept.added) {
-      if (!found.has(name) && !this.asked.removed.has(name)) yield `lost: ${name}`;
-    }
-    for (const name of found) {
+    for (const name of this.lacking(this.kept.added, tags)) yield `lost: ${name}`;
+    for (const name of membersOf(tags)) {
       if (this.kept.removed.has(name)) yield `lost: the removal of ${name}`;
       if (!this.asked.added.has(name)) yield `invented: ${name}`;
     }
@@ -74,6 +75,13 @@ export class History {
       }
     }
   }
+}
+
+/** By key and member. */
+function membersOf(tags: Entries): Set<string> {
+  return new Set(
+    Object.entries(tags).flatMap(([key, all]) => (all as string[]).map((it) => `${key} ${it}`)),
+  );
 }
 
 /** In what a tab differs from the grid, by what it can read or by what it was told. */

@@ -7,6 +7,8 @@ import { CROWD, KEYS, LASTING, LISTS, type Op, VIEWS } from './workload.ts';
 
 /** Members are removed soon, or never. */
 const REMOVED_AMONG_LAST = 12;
+/** The tab that has a write may be frozen for 3 s, and what a page has left is looked for again after one. */
+const RECALLED_WITHIN_MS = 6_000;
 
 /** What all tabs of a run share. */
 export interface Stage {
@@ -16,6 +18,8 @@ export interface Stage {
   readonly adds: Extract<Op, { member: string }>[];
   /** What pages were shown wrongly, or have thrown. */
   readonly complaints: string[];
+  /** Of each time that a tab went offline or was loaded so, what it lacked of its browser's writes. */
+  readonly forgotten: string[][];
 }
 
 /** A browser, the node that its pages name, and by how much its clock is wrong. */
@@ -23,6 +27,8 @@ export interface Place {
   readonly context: BrowserContext;
   readonly url: string;
   readonly clockAheadMs: number;
+  /** What its tabs have added to sets and were told is kept, by key and member. */
+  readonly members: Set<string>;
 }
 
 /** Somebody at one tab of a browser, who writes, opens and closes views, goes offline, and loses the page in every way. */
@@ -39,7 +45,7 @@ export class Person {
     [780, () => this.#write()],
     [90, () => this.#page.evaluate((view) => tab.toggle(view), this.#pick(VIEWS))],
     [45, () => this.#breakConnection()],
-    [15, () => this.#page.evaluate(() => tab.client.connection.pause())],
+    [15, () => this.#goOffline()],
     [40, () => this.#goOnline()],
     [14, () => this.#losePage(() => this.#page.reload())],
     [6, () => this.#losePage(() => this.#replacePage())],
@@ -87,6 +93,27 @@ export class Person {
     await this.#page.evaluate(() => tab.client.connection.resume());
   }
 
+  async #goOffline(): Promise<void> {
+    await this.#page.evaluate(() => tab.client.connection.pause());
+    await this.#recall([...this.#place.members]);
+  }
+
+  /** Without a network it is to show what its browser has written. */
+  async #recall(members: readonly string[]): Promise<void> {
+    const tags = await this.#page.evaluateHandle(() => tab.openTags());
+    const look = async (): Promise<string[]> =>
+      this.#stage.history
+        .lacking(members, await tags.evaluate((it) => it.read()))
+        .filter((name) => this.#place.members.has(name));
+    const endMs = Date.now() + RECALLED_WITHIN_MS;
+    while ((await look()).length > 0 && Date.now() < endMs) await sleep(50);
+    const forgotten = await look();
+    this.#stage.forgotten.push(forgotten.map((name) => `${this.name}: ${name}`));
+    // Each counts once.
+    for (const name of forgotten) this.#place.members.delete(name);
+    await tags.evaluate((it) => it.done());
+  }
+
   async #visit(): Promise<void> {
     const complain = (text: string): void =>
       void this.#stage.complaints.push(`${this.name}: ${text}`);
@@ -98,14 +125,19 @@ export class Person {
   async #begin(): Promise<void> {
     const views = VIEWS.filter(() => this.#random(3) > 0);
     const { url, clockAheadMs } = this.#place;
+    const members = [...this.#place.members];
     await this.#page.evaluate((it) => openTab(...it), [url, clockAheadMs, views] as const);
+    await this.#recall(members);
     if (this.#random(3) > 0) await this.#goOnline();
   }
 
   async #write(): Promise<void> {
     const ops = this.#ask(1);
     const made = await this.#page.evaluate((it) => tab.write(it), ops);
-    for (const [i, op] of ops.entries()) if (made[i]) this.#stage.history.kept.note(op);
+    for (const op of ops.filter((_, i) => made[i])) {
+      this.#stage.history.kept.note(op);
+      if (op.type === 'add') this.#place.members.add(`${op.key} ${op.member}`);
+    }
   }
 
   async #breakConnection(): Promise<void> {
@@ -143,13 +175,14 @@ export class Person {
     await session.detach();
   }
 
-  /** Meanwhile the page loses what other tabs say. */
+  /** Meanwhile the page loses what other tabs say: what was written until then a tab may lack while it is offline. */
   async #debug(): Promise<void> {
     const session = await this.#place.context.newCDPSession(this.#page);
     await session.send('Debugger.enable');
     await session.send('Debugger.pause');
     await sleep(this.#random(3_000));
     await session.detach();
+    this.#place.members.clear();
   }
 
   #ask(by: number): Op[] {

@@ -22,6 +22,9 @@ const SEED = Number(process.env.TOPGUN_FAULTS_SEED ?? Date.now() % 2 ** 31);
 /** A tab looks once a minute for what another one has left, and may then show a write for 20 s where it is not. */
 const AT_REST_WITHIN_MS = 100_000;
 
+/** Not none: of two tabs that save one partition at the same moment, the later one may not have heard of the other's last write. */
+const lacksMax = (looks: number): number => 2 + looks / 100;
+
 /** By browser: further than a node takes a stamp. */
 const CLOCKS_AHEAD_MS = { a: -150_000, b: 150_000 };
 
@@ -103,7 +106,8 @@ async function readGrid(client: TopGunClient): Promise<Grid> {
 async function seat(stage: Stage): Promise<Person[]> {
   const people: Person[] = [];
   for (const [at, [name, clockAheadMs]] of Object.entries(CLOCKS_AHEAD_MS).entries()) {
-    const place = { context: await browser.newContext(), url: nodeAt(at).url, clockAheadMs };
+    const context = await browser.newContext();
+    const place = { context, url: nodeAt(at).url, clockAheadMs, members: new Set<string>() };
     for (const tab of [1, 2]) {
       people.push(await Person.sit(`${name}${tab}`, place, stage, random(2 ** 31)));
     }
@@ -158,7 +162,13 @@ it.runIf(IS_CHROMIUM)(
         ),
       );
     });
-    const stage: Stage = { pageUrl: site.url, history: new History(), adds: [], complaints: [] };
+    const stage: Stage = {
+      pageUrl: site.url,
+      history: new History(),
+      adds: [],
+      complaints: [],
+      forgotten: [],
+    };
     const people = await seat(stage);
     const endMs = Date.now() + MINUTES * 60_000;
     do {
@@ -172,5 +182,9 @@ it.runIf(IS_CHROMIUM)(
         console.log(`${round}: equal after ${Date.now() - healedMs} ms`);
       }
     } while (Date.now() < endMs);
+    const lacks = stage.forgotten.filter((names) => names.length > 0);
+    const summary = `seed ${SEED}: ${lacks.length} of ${stage.forgotten.length} offline tabs lacked writes`;
+    console.log(summary, lacks);
+    expect(lacks.length, summary).toBeLessThanOrEqual(lacksMax(stage.forgotten.length));
   },
 );
