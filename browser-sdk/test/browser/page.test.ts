@@ -1,5 +1,7 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import type { Browser, BrowserContext } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { launchBrowser } from '../support/browser.ts';
 import { type Entries, GridPage } from '../support/grid-page.ts';
 import { NodeProcess } from '../support/node-process.ts';
@@ -260,9 +262,16 @@ describe('the page', () => {
     const { page } = await newPerson();
     await page.evaluate(() => navigator.serviceWorker.ready);
     const asked: string[] = [];
-    await page.context().route('**/*', (route) => {
-      asked.push(new URL(route.request().url()).pathname);
-      return route.fulfill({ contentType: 'text/html', body: '<a href="/logout">Log out</a>' });
+    // A server, as Playwright has no route for what a service worker of Firefox asks.
+    const application = createServer((request, response) => {
+      asked.push(`${request.url}`);
+      response.setHeader('content-type', 'text/html').end('<a href="/logout">Log out</a>');
+    });
+    await node.kill();
+    await once(application.listen(Number(new URL(node.url).port), '127.0.0.1'), 'listening');
+    onTestFinished(async () => {
+      application.close().closeAllConnections();
+      await node.start();
     });
     await page.reload();
     const workers = (): Promise<number> =>

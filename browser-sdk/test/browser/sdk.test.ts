@@ -9,6 +9,11 @@ import { STORE_CONTRACT } from '../support/store-contract.ts';
 import { until } from '../support/until.ts';
 import type {} from './fixture.ts';
 
+declare global {
+  /** Of the transactions that have stored a write. */
+  var durabilities: string[];
+}
+
 let browser: Browser;
 let site: Site;
 let context: BrowserContext;
@@ -103,20 +108,19 @@ describe('tabs of one browser', () => {
 
   it('have the browser sync a write before they tell it as kept', async () => {
     const page = await openPage();
-    const durabilities = await page.evaluateHandle(() => {
-      const completed: string[] = [];
+    await page.evaluate(() => {
+      window.durabilities = [];
       const { put } = IDBObjectStore.prototype;
       IDBObjectStore.prototype.put = function (...args) {
         const { name, transaction } = this;
         transaction.addEventListener('complete', () => {
-          if (name === 'outbox') completed.push(transaction.durability);
+          if (name === 'outbox') window.durabilities.push(transaction.durability);
         });
         return put.apply(this, args);
       };
-      return completed;
     });
     await writeOffline(page, 'a');
-    expect(await durabilities.jsonValue()).toEqual(['strict']);
+    expect(await page.evaluate(() => window.durabilities)).toEqual(['strict']);
   });
 
   it('lose nothing that was written while the write before was being stored', async () => {
