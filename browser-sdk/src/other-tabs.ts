@@ -81,7 +81,7 @@ export class OtherTabs {
 
   /** Operations that this tab sends are stored as they are now: if it goes, another one takes them over. */
   tell(ops: readonly PendingOp[]): void {
-    if (ops.length === 0 || !this.#channel) return;
+    if (!ops.length || !this.#channel) return;
     for (const op of ops) this.#told.set(keyOf(op.name), op);
     // Else it lies over the same and goes with it.
     this.#takeBack(ops.filter((op) => !this.#shows(op.name, op.bytes)).map((op) => op.name));
@@ -100,7 +100,7 @@ export class OtherTabs {
   /** A checkpoint of this tab has taken these out of the stored outbox: into slices, unless the disk is full. */
   onSaved(saved: readonly OpName[]): void {
     for (const name of saved) this.#unsaved.delete(keyOf(name));
-    if (saved.length > 0) this.#say({ saved });
+    if (saved.length) this.#say({ saved });
   }
 
   /** What is shown here under these names; also of what this tab has taken over since. */

@@ -6,7 +6,7 @@ import { type Cell, merge, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
 import type { PendingDelta } from './delta.ts';
 import { deleteDelta, setDelta, updateDelta } from './delta.ts';
-import { fieldsCell, stampOfField } from './fields-cell.ts';
+import { fieldsCell } from './fields-cell.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { partitionOf } from './partition.ts';
@@ -90,9 +90,13 @@ class Grid {
     }
   }
 
-  /** All that is on its way arrives, and the time is over in which the server tells. */
-  finish(): void {
+  /** All that is on its way arrives. */
+  rest(): void {
     while (this.isBusy) this.move(2 + this.#random(8));
+  }
+
+  /** The time is over in which the server tells. */
+  finish(): void {
     vi.advanceTimersByTime(20_000);
     for (const { replica } of this.readers) {
       replica.setStatus('synced');
@@ -167,10 +171,10 @@ class Grid {
 function farewell(cell: Cell): Cell {
   if (cell.kind === 'value') return valueCell(cell, undefined, FOREVER);
   if (cell.kind !== 'fields') return cell;
-  const at = cell.names.indexOf('list');
-  if (at < 0) return fieldsCell(cell.base, [], [], null);
-  const stamps = cell.stamps && [stampOfField(cell, at)];
-  return fieldsCell(cell.base, ['list'], [cell.values[at]], stamps);
+  const stamp = cell.stamps?.[cell.names.indexOf('list')];
+  return stamp
+    ? fieldsCell(cell.base, ['list'], [undefined], [stamp])
+    : fieldsCell(cell.base, [], [], null);
 }
 
 /** Whether all that is shown is counted, and whole. */
@@ -185,13 +189,18 @@ function bytesOf([key, cell]: readonly [string, Cell]): string {
 }
 
 describe('selections of a map', () => {
-  it('end as what a filter finds in it, and never show a part of an entry', () => {
+  it('end as what a filter finds in it, never show a part of an entry, nor one twice once all has come', () => {
     const law = fc.property(fc.integer(), fc.integer({ min: 0, max: 80 }), (seed, steps) => {
       const grid = new Grid(mulberry32(seed));
       for (let i = 0; i < steps; i++) {
         grid.step();
         if (!grid.readers.every(({ replica }) => isSound(replica))) throw new Error('in part');
       }
+      grid.rest();
+      const shown = grid.readers.flatMap(({ replica }) =>
+        [...replica.entries()].map(([key]) => key),
+      );
+      expect(shown.sort()).toEqual([...new Set(shown)]);
       grid.finish();
       for (const { replica, wanted } of grid.readers) {
         const selected = [...grid.cells].filter(([, cell]) => isSelected(cell, wanted));

@@ -1,7 +1,7 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { describe, expect, it, vi } from 'vitest';
+import { type Card, DONE, MILK, set, stampAt, update } from '../test/support/cards.ts';
 import { connect, live, openOfflineTab, peer } from '../test/support/clients.ts';
-import { haltElapsed } from '../test/support/elapsed.ts';
 import { GridSlice } from '../test/support/grid-slice.ts';
 import { STORE } from '../test/support/peer.ts';
 import { until } from '../test/support/until.ts';
@@ -9,33 +9,14 @@ import type { Change, LiveMap } from './api.ts';
 import { blockOf } from './block-codec.ts';
 import type { Cell } from './cell.ts';
 import type { TopGunClient } from './client.ts';
-import { setDelta, updateDelta } from './delta.ts';
 import { join } from './join.ts';
 import { FOREVER } from './life.ts';
-import { DEFAULT_LIMITS } from './limits.ts';
 import { MemoryStore } from './memory-store.ts';
 import { partitionOf } from './partition.ts';
-import { Replica } from './replica.ts';
 import { valueCell } from './value-cell.ts';
-
-interface Card {
-  readonly list: string;
-  readonly text: string;
-}
-
-const MILK = { list: 'todo', text: 'milk' };
-const DONE = { ...MILK, list: 'done' };
-
-const stampAt = (ms: number) => ({ ms, counter: 0, writer: 'other' });
-const set = (ms: number, card: Partial<Card>) =>
-  setDelta(card, stampAt(ms), FOREVER, DEFAULT_LIMITS);
-const update = (ms: number, fields: Partial<Card>): Cell =>
-  updateDelta(fields, stampAt(ms), DEFAULT_LIMITS);
 
 const column = (client: TopGunClient, list: string): LiveMap<Card> =>
   client.getMap<Card>('cards', { where: { list } });
-
-const newTodo = (): Replica => new Replica('cards?{"list":"todo"}', 'map', () => 50, vi.fn());
 
 /** A chunk of what a subscriber is first sent. */
 function sendChunk(map: string, key: string, cell: Cell): void {
@@ -43,6 +24,14 @@ function sendChunk(map: string, key: string, cell: Cell): void {
   const block = blockOf([{ map, key, cell }]);
   const partition = partitionOf(key);
   peer.send(STORE, { type: 'SNAPSHOT', subId, partition, ref: 0, seq: 1, more: false, block });
+}
+
+/** Has a subscriber repair a partition, which has just this entry or none. */
+function compare(map: string, key: string, cell?: Cell): void {
+  const subId = peer.of('SUBSCRIBE').findLast(({ maps }) => maps[0] === map)?.subId ?? -1;
+  const server = new GridSlice(map, partitionOf(key), cell ? [[key, cell]] : []);
+  peer.script = (message) => (message.type === 'FETCH' ? [server.answer(message)] : null);
+  peer.send(STORE, server.digest(subId, 0));
 }
 
 /** Two columns of a board, with one card in the first, and no connection. */
@@ -215,6 +204,36 @@ describe('an entry that is changed offline', () => {
     expect(doing.get('a')).toEqual({ list: 'doing', text: 'oat' });
   });
 
+  it.each(['a chunk', 'a comparison'])(
+    'is in one selection only where its move has lost, once %s has brought it to another',
+    async (how) => {
+      const [client, todo, doing] = await openBoard();
+      const done = column(client, 'done');
+      const moved = todo.update('a', { list: 'doing' });
+      client.connection.resume();
+      await Promise.all([moved.server, done.synced]);
+      expect(doing.has('a')).toBe(true);
+      const cell = join(set(1, MILK), update(Date.now() + 1_000, { list: 'done' }));
+      if (how === 'a chunk') sendChunk(done.name, 'a', cell);
+      else compare(done.name, 'a', cell);
+      await until('it has come', () => done.has('a'));
+      expect([todo.size, doing.size, doing.has('a')]).toEqual([0, 0, false]);
+    },
+  );
+
+  it('stays in the one that it has come to, though a comparison takes it from the other first', async () => {
+    const [client, todo, doing] = await openBoard();
+    client.connection.resume();
+    await todo.update('a', { list: 'doing' }).server;
+    compare(todo.name, 'a');
+    await until('it is compared', () => peer.of('FETCH').length > 0 && todo.status === 'synced');
+    // The news that it has left, which the comparison has overtaken.
+    for (const { cell } of peer.operations) peer.change(2, { map: todo.name, key: 'a', cell });
+    sendChunk(todo.name, 'b', set(1, MILK));
+    await until('all has come', () => todo.has('b'));
+    expect(doing.get('a')).toEqual({ ...MILK, list: 'doing' });
+  });
+
   it('comes back if the server refuses that', async () => {
     const [client, todo, doing] = await openBoard();
     todo.update('a', { list: 'doing' });
@@ -262,6 +281,17 @@ describe('an entry that is changed offline', () => {
     await doing.loaded;
     expect(doing.size).toBe(0);
     await column(after, 'todo').loaded;
+    expect(doing.get('a')).toEqual({ ...MILK, list: 'doing' });
+  });
+
+  it('is found in a selection that is loaded only when its move is acknowledged', async () => {
+    const storage = new MemoryStore();
+    await (await openBoard(storage))[0].close();
+    const client = await live(connect({ storage }));
+    const doing = column(client, 'doing');
+    await doing.update('a', { list: 'doing' }).server;
+    client.connection.pause();
+    await column(client, 'todo').loaded;
     expect(doing.get('a')).toEqual({ ...MILK, list: 'doing' });
   });
 });
@@ -349,51 +379,4 @@ describe('what is written through a selection', () => {
     await Promise.resolve();
     expect([...cards.entries()]).toEqual([['b', MILK]]);
   });
-});
-
-describe('what has left a selection', () => {
-  /** Some cells of the entry came before the frontier at 3, and some behind it. */
-  function told(before: readonly Cell[], ...behind: Cell[]): Replica {
-    const replica = newTodo();
-    for (const cell of before) replica.confirm(partitionOf('a'), 'a', cell);
-    replica.prune(partitionOf('a'), 3);
-    for (const cell of behind) replica.confirm(partitionOf('a'), 'a', cell);
-    return replica;
-  }
-  const [old, leaves, bare] = [set(1, MILK), update(4, { list: 'done' }), { list: 'todo' }];
-
-  it('is forgotten once the frontier has passed it', () => {
-    // Of a kind that would win over what is there later.
-    expect(told([valueCell(stampAt(2), DONE, FOREVER)], set(4, MILK)).get('a')).toEqual(MILK);
-  });
-
-  it('comes back without a field whose removal is forgotten', () => {
-    const back = join(set(1, bare), update(5, bare));
-    expect(told([old, leaves], back).get('a')).toEqual(bare);
-    expect(told([old], leaves, back).get('a')).toEqual(bare);
-  });
-
-  it('is brought back by an own write, however old it is, and by no earlier chunk', () => {
-    const replica = told([old, leaves], old);
-    expect(replica.get('a')).toBeUndefined();
-    replica.addPending('a', { cell: update(5, bare) });
-    expect(replica.get('a')).toEqual(MILK);
-  });
-});
-
-it('a selection is saved with its position again once the server has had the time to tell', () => {
-  const pass = haltElapsed();
-  const replica = newTodo();
-  const [own, other] = [partitionOf('own'), partitionOf('other')];
-  const position = { storeId: '00000000000000a1', incarnation: 1, seq: 1 };
-  for (const slice of replica.slices) slice.position = position;
-  replica.setStatus('synced');
-  replica.take('own', set(1, MILK));
-  replica.take('other', set(1, DONE));
-  expect([own, other].map((it) => replica.kept(it).position)).toEqual([null, position]);
-  for (const partition of [own, other]) replica.dirty.delete(partition);
-  pass(60_000);
-  replica.expire();
-  expect([...replica.dirty]).toEqual([own]);
-  expect(replica.kept(own).position).toBe(position);
 });

@@ -71,12 +71,11 @@ export class Part {
   }
 
   /** What the open replicas of the map have confirmed of an entry, selected or not. */
-  known(key: string): Cell | undefined {
+  known(partition: number, key: string): Cell | undefined {
     let known: Cell | undefined;
-    const partition = partitionOf(key);
     for (const { slices, part } of this.#siblings()) {
       const { cells } = slices[partition] as Slice;
-      const cell = part?.whole(cells, key) ?? cells.get(key);
+      const cell = cells.get(key) ?? part?.whole(cells, key);
       if (cell) known = join(known, cell);
     }
     return known;
@@ -91,12 +90,23 @@ export class Part {
     return isStillWhole(cell, all) ? all : departed;
   }
 
-  /** Puts a cell where it belongs. Gives what the selection has now. */
-  set(cells: CellTable, key: string, cell: Cell): Cell | undefined {
+  /**
+   * Puts a cell where it belongs. Gives what the selection has now.
+   *
+   * @param isUntold own writes to the entry are all acknowledged, and still shown. If they have lost, the selection that they would have
+   * moved it to is told nothing, so it looks here.
+   */
+  set(cells: CellTable, key: string, cell: Cell, isUntold?: boolean): Cell | undefined {
     const before = this.whole(cells, key);
     this.#departed.delete(key);
     if (this.has(cell)) {
       cells.set(key, cell);
+      if (isUntold) {
+        // Only those that show it, as each looks at all others.
+        for (const sibling of this.#siblings())
+          if (!sibling.slices[partitionOf(key)]?.cells.get(key) && sibling.get(key))
+            sibling.refresh(key);
+      }
       return cell;
     }
     cells.delete(key);
@@ -105,8 +115,8 @@ export class Part {
       partition: partitionOf(key),
       isWhole: isStillWhole(before, cell),
     });
-    const [oldest = ''] = this.#departed.keys();
-    if (this.#departed.size > DEPARTED_MAX) this.#departed.delete(oldest);
+    const [oldest] = this.#departed.keys();
+    if (this.#departed.size > DEPARTED_MAX) this.#departed.delete(oldest as string);
     return undefined;
   }
 
@@ -124,5 +134,5 @@ function isStillWhole(before: Cell | undefined, now: Cell): boolean {
   if (now.kind === 'value') return now.value !== undefined;
   const old = before?.kind === 'fields' && before.base;
   const base = now.kind === 'fields' && now.base;
-  return !!old && !!base && compareStamps(old.stamp, base.stamp) === 0;
+  return !!old && !!base && !compareStamps(old.stamp, base.stamp);
 }

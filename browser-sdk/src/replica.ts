@@ -76,7 +76,7 @@ export class Replica {
 
   /** The cell as this client sees it, pending writes included. Of a selection also one that is not selected, if it is known. */
   cell(key: string): Cell | undefined {
-    return this.#cellIn(partitionOf(key), key) ?? this.part?.known(key);
+    return this.#cellIn(partitionOf(key), key) ?? this.part?.known(partitionOf(key), key);
   }
 
   get(key: string): Value | undefined {
@@ -85,7 +85,7 @@ export class Replica {
 
   /** Whether something that this client wrote there is not confirmed. */
   isPending(key: string): boolean {
-    for (const { id, isQuiet } of this.#pending.get(key) ?? []) if (id && !isQuiet) return true;
+    for (const delta of this.#pending.get(key) ?? []) if (delta.id && !delta.isQuiet) return true;
     return false;
   }
 
@@ -168,9 +168,9 @@ export class Replica {
   }
 
   /** Lays what is pending over what another replica of the map has, which is loaded now. */
-  rebase({ slices }: Replica): void {
+  rebase(other: Replica): void {
     for (const key of this.part ? this.#merged.keys() : [])
-      if (slices[partitionOf(key)]?.cells.get(key)) this.refresh(key);
+      if (other.slices[partitionOf(key)]?.cells.get(key)) this.refresh(key);
   }
 
   /** Recomputes a key whose pending deltas were changed in place. Gives whether listeners will be told of that. */
@@ -255,8 +255,7 @@ export class Replica {
 
   /** Counts out the entries whose time is over, and in again those that were taken for over by a clock that was ahead. */
   expire(): void {
-    const nowMs = this.nowMs();
-    for (const key of this.expiries.take(nowMs)) {
+    for (const key of this.expiries.take(this.nowMs())) {
       this.size += this.expiries.has(key) ? 1 : -1;
       this.#touch(key);
     }
@@ -268,7 +267,7 @@ export class Replica {
 
   /** Tells the listeners what happened since the last time. */
   notify(): void {
-    if (this.#changed.size === 0 && !this.#statusChanged) return;
+    if (!this.#changed.size && !this.#statusChanged) return;
     const changes = Array.from(this.#changed, (key) => ({ key, value: this.get(key) }));
     this.#changed.clear();
     this.#statusChanged = false;
@@ -323,7 +322,8 @@ export class Replica {
 
   /** Gives what is there then. */
   #keep(cells: CellTable, key: string, cell: Cell): Cell | undefined {
-    if (this.part) return this.part.set(cells, key, cell);
+    if (this.part)
+      return this.part.set(cells, key, cell, this.#merged.has(key) && !this.#pending.has(key));
     cells.set(key, cell);
     return cell;
   }
@@ -331,13 +331,13 @@ export class Replica {
   #overlay(partition: number, key: string): void {
     const deltas = this.#pending.get(key);
     const taken = this.#untold.get(key);
-    if (!taken && !deltas) this.#merged.delete(key);
-    else this.#merged.set(key, this.#over(partition, key, taken, deltas));
+    if (taken || deltas) this.#merged.set(key, this.#over(partition, key, taken, deltas));
+    else this.#merged.delete(key);
   }
 
   /** What the server has taken and what is pending, one or more in all, make of an entry. */
   #over(partition: number, key: string, taken?: Cell, deltas: Iterable<PendingDelta> = []): Cell {
-    let cell = this.slices[partition]?.cells.get(key) ?? this.part?.known(key);
+    let cell = this.slices[partition]?.cells.get(key) ?? this.part?.known(partition, key);
     if (taken) cell = join(cell, taken);
     for (const delta of deltas) cell = overlay(cell, delta.cell);
     return (this.part?.behind(key, cell as Cell) ?? cell) as Cell;
@@ -376,7 +376,7 @@ export class Replica {
     this.expiries.set(key, isShown ? endMs : 0, nowMs);
     const isCounted = isShown && (endMs === 0 || endMs > nowMs);
     if (endMs) this.#onTouched(this);
-    this.size += (isCounted ? 1 : 0) - (wasCounted ? 1 : 0);
+    this.size += Number(isCounted) - Number(wasCounted);
     // A set or a counter may be large: it is compared only where that could spare a listener.
     const isCompared = this.kind === 'map' || (this.isWatched && !this.#changed.has(key));
     const isSame = wasCounted && isCounted && isCompared && isSameView(before, after);
@@ -388,7 +388,7 @@ export class Replica {
   /** Whether the key was in `size`: an entry with an expiry is, until `expire` has counted it out. */
   #isCounted(key: string, cell: Cell): boolean {
     if (!this.#isOurs(cell)) return false;
-    return endMsOf(lifeOf(cell)) === 0 ? isVisible(cell, 0) : this.expiries.has(key);
+    return endMsOf(lifeOf(cell)) ? this.expiries.has(key) : isVisible(cell, 0);
   }
 
   #touch(key: string): boolean {

@@ -267,12 +267,12 @@ describe('the page', () => {
       asked.push(`${request.url}`);
       response.setHeader('content-type', 'text/html').end('<a href="/logout">Log out</a>');
     });
-    await node.kill();
-    await once(application.listen(Number(new URL(node.url).port), '127.0.0.1'), 'listening');
     onTestFinished(async () => {
       application.close().closeAllConnections();
       await node.start();
     });
+    await node.kill();
+    await once(application.listen(node.port, '127.0.0.1'), 'listening');
     await page.reload();
     const workers = (): Promise<number> =>
       page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length);

@@ -1,0 +1,58 @@
+import { describe, expect, it, vi } from 'vitest';
+import { DONE, MILK, set, stampAt, update } from '../test/support/cards.ts';
+import { haltElapsed } from '../test/support/elapsed.ts';
+import type { Cell } from './cell.ts';
+import { join } from './join.ts';
+import { FOREVER } from './life.ts';
+import { partitionOf } from './partition.ts';
+import { Replica } from './replica.ts';
+import { valueCell } from './value-cell.ts';
+
+const newTodo = (): Replica => new Replica('cards?{"list":"todo"}', 'map', () => 50, vi.fn());
+
+describe('what has left a selection', () => {
+  /** Some cells of the entry came before the frontier at 3, and some behind it. */
+  function told(before: readonly Cell[], ...behind: Cell[]): Replica {
+    const replica = newTodo();
+    for (const cell of before) replica.confirm(partitionOf('a'), 'a', cell);
+    replica.prune(partitionOf('a'), 3);
+    for (const cell of behind) replica.confirm(partitionOf('a'), 'a', cell);
+    return replica;
+  }
+  const [old, leaves, bare] = [set(1, MILK), update(4, { list: 'done' }), { list: 'todo' }];
+
+  it('is forgotten once the frontier has passed it', () => {
+    // Of a kind that would win over what is there later.
+    expect(told([valueCell(stampAt(2), DONE, FOREVER)], set(4, MILK)).get('a')).toEqual(MILK);
+  });
+
+  it('comes back without a field whose removal is forgotten', () => {
+    const back = join(set(1, bare), update(5, bare));
+    expect(told([old, leaves], back).get('a')).toEqual(bare);
+    expect(told([old], leaves, back).get('a')).toEqual(bare);
+  });
+
+  it('is brought back by an own write, however old it is, and by no earlier chunk', () => {
+    const replica = told([old, leaves], old);
+    expect(replica.get('a')).toBeUndefined();
+    replica.addPending('a', { cell: update(5, bare) });
+    expect(replica.get('a')).toEqual(MILK);
+  });
+});
+
+it('a selection is saved with its position again once the server has had the time to tell', () => {
+  const pass = haltElapsed();
+  const replica = newTodo();
+  const [own, other] = [partitionOf('own'), partitionOf('other')];
+  const position = { storeId: '00000000000000a1', incarnation: 1, seq: 1 };
+  for (const slice of replica.slices) slice.position = position;
+  replica.setStatus('synced');
+  replica.take('own', set(1, MILK));
+  replica.take('other', set(1, DONE));
+  expect([own, other].map((it) => replica.kept(it).position)).toEqual([null, position]);
+  for (const partition of [own, other]) replica.dirty.delete(partition);
+  pass(60_000);
+  replica.expire();
+  expect([...replica.dirty]).toEqual([own]);
+  expect(replica.kept(own).position).toBe(position);
+});
