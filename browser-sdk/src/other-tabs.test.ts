@@ -356,6 +356,8 @@ describe('a write of one tab that is confirmed and not saved', () => {
       await heardBy(two);
       passTime(20_001);
       expect(await selectedIn(two)).toEqual([]);
+      // Its writer opens no map meanwhile, and lets it go all the same.
+      expect(await selectedIn(await openOtherTab())).toEqual([]);
     });
   });
 });
