@@ -221,6 +221,18 @@ describe('an entry that is changed offline', () => {
     },
   );
 
+  it('is in one selection only where its move has lost and waits for its answer', async () => {
+    const [client, todo, doing] = await openBoard();
+    const { script } = peer;
+    peer.script = (message, self) => (message.type === 'OPS' ? [] : script(message, self));
+    todo.update('a', { list: 'doing' });
+    client.connection.resume();
+    await until('it is sent', () => peer.of('OPS').length > 0);
+    peer.change(2, { map: todo.name, key: 'a', cell: update(Date.now() + 1_000, MILK) });
+    await until('it is back', () => todo.has('a'));
+    expect([doing.size, todo.isPending('a')]).toEqual([0, true]);
+  });
+
   it('stays in the one that it has come to, though a comparison takes it from the other first', async () => {
     const [client, todo, doing] = await openBoard();
     client.connection.resume();

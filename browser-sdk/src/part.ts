@@ -93,15 +93,15 @@ export class Part {
   /**
    * Puts a cell where it belongs. Gives what the selection has now.
    *
-   * @param isUntold own writes to the entry are all acknowledged, and still shown. If they have lost, the selection that they would have
-   * moved it to is told nothing, so it looks here.
+   * @param isWritten own writes lie over the entry. If they have lost, the selection that they would have moved it to is told nothing, so
+   * it looks here.
    */
-  set(cells: CellTable, key: string, cell: Cell, isUntold?: boolean): Cell | undefined {
+  set(cells: CellTable, key: string, cell: Cell, isWritten: boolean): Cell | undefined {
     const before = this.whole(cells, key);
     this.#departed.delete(key);
     if (this.has(cell)) {
       cells.set(key, cell);
-      if (isUntold) {
+      if (isWritten) {
         // Only those that show it, as each looks at all others.
         for (const sibling of this.#siblings())
           if (!sibling.slices[partitionOf(key)]?.cells.get(key) && sibling.get(key))

@@ -322,8 +322,7 @@ export class Replica {
 
   /** Gives what is there then. */
   #keep(cells: CellTable, key: string, cell: Cell): Cell | undefined {
-    if (this.part)
-      return this.part.set(cells, key, cell, this.#merged.has(key) && !this.#pending.has(key));
+    if (this.part) return this.part.set(cells, key, cell, this.#merged.has(key));
     cells.set(key, cell);
     return cell;
   }
