@@ -6,6 +6,7 @@ import { WebSocket } from 'ws';
 import { blockOf, encodeBlock } from '../dist/block-codec.js';
 import { HybridClock } from '../dist/clock.js';
 import { FOREVER } from '../dist/life.js';
+import { DEFAULT_LIMITS } from '../dist/limits.js';
 import { PROTOCOL_VERSION } from '../dist/message.js';
 import { decodeFrame, encodeFrame } from '../dist/message-codec.js';
 import { newWriter, socketUrls } from '../dist/options.js';
@@ -147,7 +148,7 @@ async function compare(replica, differences) {
     total.received += length;
     for (const message of messages) {
       count(message);
-      if (message.type === 'WELCOME') subscriptions.goLive();
+      if (message.type === 'WELCOME') subscriptions.goLive(DEFAULT_LIMITS);
       else subscriptions.handle(message);
     }
     if (replica.status === 'synced') synced();

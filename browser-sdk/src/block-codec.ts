@@ -115,7 +115,7 @@ function enter(table: Map<string, number>, text: string): void {
 }
 
 /** `isLazy`: cells may be left in their bytes, which are kept then. */
-export function readBlock(reader: CborReader, isLazy = false): Block {
+export function readBlock(reader: CborReader, isLazy?: boolean): Block {
   const length = reader.array();
   if (length < 3 || length % 2 === 0) throw malformed('a wrong length');
   const refs = readTables(reader);

@@ -270,7 +270,7 @@ export class TopGunClient implements Client {
   }
 
   /** Takes over the outboxes of tabs that are gone. One pass after the other: each passes over what another one has in hand. */
-  #adopt(isAgain = false): void {
+  #adopt(isAgain?: boolean): void {
     this.#adopted = this.#adopted.then(() =>
       this.#sender.bases.search(() =>
         this.#storage.adoptFrom((...from) => this.#sender.adopt(...from), isAgain),

@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 
 function goLive(): void {
-  subscriptions.goLive();
+  subscriptions.goLive(DEFAULT_LIMITS);
   subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
 }
 

@@ -93,7 +93,7 @@ describe('a client takes, from whatever the server sends,', () => {
       sent.push(...messages);
     });
     subscriptions.add(replica);
-    subscriptions.goLive();
+    subscriptions.goLive(DEFAULT_LIMITS);
     subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
   });
 

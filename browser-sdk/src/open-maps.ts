@@ -143,7 +143,7 @@ export class OpenMaps {
       kind,
       () => clock.nowMs(),
       touched,
-      (map) => this.of(map),
+      () => this.of(mapOf(name)),
     );
     this.#replicas.set(name, replica);
     otherTabs.join(replica, sender.outbox.all());

@@ -33,7 +33,7 @@ beforeEach(() => {
 
 function connect(storeId: string): void {
   subscriptions.goOffline();
-  subscriptions.goLive();
+  subscriptions.goLive(DEFAULT_LIMITS);
   subscriptions.handle({ type: 'STORE', ref: 0, storeId, incarnation: 1 });
 }
 

@@ -61,7 +61,7 @@ async function move(
   );
   replica.setStatus('local');
   subscriptions.add(replica);
-  subscriptions.goLive();
+  subscriptions.goLive(DEFAULT_LIMITS);
   for (const ref of [0, 1]) {
     subscriptions.handle({ type: 'STORE', ref, storeId: `00000000000000a${ref}`, incarnation: 1 });
   }
@@ -132,7 +132,7 @@ describe('what a client was shown and the next replica does not have yet', () =>
     await move('map', value(2, NEW), value(1, OLD));
     subscriptions.goOffline();
     await vi.advanceTimersByTimeAsync(60_000);
-    subscriptions.goLive();
+    subscriptions.goLive(DEFAULT_LIMITS);
     await vi.advanceTimersByTimeAsync(9_999);
     expect(replica.get(KEY)).toBe(2);
     await vi.advanceTimersByTimeAsync(1);
@@ -146,7 +146,7 @@ describe('what a client was shown and the next replica does not have yet', () =>
       'it connects anew',
       () => {
         subscriptions.goOffline();
-        subscriptions.goLive();
+        subscriptions.goLive(DEFAULT_LIMITS);
       },
     ],
   ])('stays while changes lag, until %s', async (_, end) => {

@@ -99,7 +99,7 @@ async function run(it: Case, plan: RepairPlan): Promise<Outcome> {
   );
   replica.setStatus('local');
   subscriptions.add(replica);
-  subscriptions.goLive();
+  subscriptions.goLive(DEFAULT_LIMITS);
   subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
 
   let live = it.live;

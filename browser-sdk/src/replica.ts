@@ -63,12 +63,12 @@ export class Replica {
     kind: MapKind,
     now: () => number,
     onTouched: (replica: Replica) => void,
-    siblings: (map: string) => Iterable<Replica> = () => [this],
+    siblings: () => Iterable<Replica> = () => [this],
   ) {
     this.name = name;
     this.map = mapOf(name);
     const wanted = wantedOf(name);
-    this.part = wanted && new Part(wanted, () => siblings(this.map));
+    this.part = wanted && new Part(wanted, siblings);
     this.kind = kind;
     this.nowMs = now;
     this.#onTouched = onTouched;

@@ -4,6 +4,7 @@ import { blockOf } from './block-codec.ts';
 import type { Cell } from './cell.ts';
 import { HybridClock } from './clock.ts';
 import { FOREVER } from './life.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
 import type { Fetch, Message, Pick, Subscribe } from './message.ts';
 import type { PendingOp } from './outbox.ts';
 import { partitionOf } from './partition.ts';
@@ -45,7 +46,7 @@ beforeEach(() => {
 
 function goLive(): Subscribe {
   subscriptions.goOffline();
-  subscriptions.goLive();
+  subscriptions.goLive(DEFAULT_LIMITS);
   subscriptions.handle({ type: 'STORE', ref: 0, storeId: '00000000000000a1', incarnation: 1 });
   return sent.at(-1) as Subscribe;
 }

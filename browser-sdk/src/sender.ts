@@ -243,7 +243,7 @@ export class Sender {
   }
 
   /** Resolves when every write so far is stored, or could not be. Behind the last time nothing is tried again. */
-  saved(isLast = false): Promise<void> {
+  saved(isLast?: boolean): Promise<void> {
     if (isLast) this.#saver.close();
     return this.#saver.saveNow();
   }

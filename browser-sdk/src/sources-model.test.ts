@@ -163,7 +163,7 @@ class World {
       this.#random,
     );
     this.#session = session;
-    this.#subscriptions.goLive();
+    this.#subscriptions.goLive(DEFAULT_LIMITS);
   }
 
   #connectTo(position: Position | null): void {

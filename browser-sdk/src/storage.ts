@@ -59,7 +59,7 @@ export class Storage {
    */
   async adoptFrom(
     adopt: (store: Store, writer: string, isLeased?: boolean) => Promise<void>,
-    isAgain: boolean,
+    isAgain?: boolean,
   ): Promise<void> {
     const store = await this.store;
     const isFirst = !this.#hasLooked;

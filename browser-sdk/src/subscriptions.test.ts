@@ -35,7 +35,7 @@ describe('a map', () => {
     const place = { subId: 1, map: 'one', partition: 3, depth: 0 };
     const compare = (digests: Uint8Array): void =>
       subscriptions.handle({ type: 'DIGEST', ...place, ref: 0, seq: 7, digests });
-    subscriptions.goLive();
+    subscriptions.goLive(DEFAULT_LIMITS);
     subscriptions.handle({ type: 'STORE', ref: 0, ...STORE });
     subscriptions.handle({ type: 'SYNCED', subId: 1 });
     compare(new Uint8Array(8));
@@ -49,10 +49,10 @@ describe('a map', () => {
   it('that was one too many is not asked for twice on the next connection', () => {
     const one = subscribe('one');
     subscribe('two');
-    subscriptions.goLive();
+    subscriptions.goLive(DEFAULT_LIMITS);
     subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 2 });
     subscriptions.goOffline();
-    subscriptions.goLive();
+    subscriptions.goLive(DEFAULT_LIMITS);
     frames.length = 0;
     subscriptions.remove(one);
     expect(frames).toEqual([[{ type: 'UNSUBSCRIBE', subId: 1 }]]);
@@ -61,7 +61,7 @@ describe('a map', () => {
   it('that was one too many is asked for once more where room was made before that was told', () => {
     const one = subscribe('one');
     const two = subscribe('two');
-    subscriptions.goLive();
+    subscriptions.goLive(DEFAULT_LIMITS);
     subscriptions.remove(one);
     frames.length = 0;
     subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 2 });

@@ -1,7 +1,7 @@
 import type { Block } from './block-codec.ts';
 import type { HybridClock } from './clock.ts';
 import { malformed, TopGunError } from './error.ts';
-import { DEFAULT_LIMITS, type Limits } from './limits.ts';
+import type { Limits } from './limits.ts';
 import type {
   Delta,
   Digest,
@@ -91,7 +91,7 @@ export class Subscriptions {
     this.#send([subscribe(refused)]);
   }
 
-  goLive({ frameBytesMax }: Limits = DEFAULT_LIMITS): void {
+  goLive({ frameBytesMax }: Limits): void {
     this.#isLive = true;
     this.#onLag(false);
     this.#receding.resume();

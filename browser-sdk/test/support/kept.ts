@@ -1,4 +1,5 @@
 import type { LiveMap } from '../../src/api.ts';
+import type { Cell } from '../../src/cell.ts';
 import { encodeCanonical } from '../../src/cell-writer.ts';
 import { FOREVER } from '../../src/life.ts';
 import { partitionOf } from '../../src/partition.ts';
@@ -13,7 +14,7 @@ export function keyBeside(key: string): string {
   for (let i = 0; ; i++) if (partitionOf(`${i}`) === partitionOf(key)) return `${i}`;
 }
 
-export const OF_ANOTHER = valueCell({ ms: 1, counter: 0, writer: 'other' }, 1, FOREVER);
+export const OF_ANOTHER: Cell = valueCell({ ms: 1, counter: 0, writer: 'other' }, 1, FOREVER);
 
 export function writeOfAnother(key: string, id: number): StoredOp {
   const cell = encodeCanonical(key, OF_ANOTHER);
