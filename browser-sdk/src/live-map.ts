@@ -14,7 +14,7 @@ const TOUCH_AFTER = 0.25;
 /** The handle of a map on its replica. */
 export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
   /** Of which kind the delta must be is known once what this browser kept is loaded. */
-  const change = (key: string, make: DeltaMaker, isKnown = !!replica().cell(key)): Write =>
+  const change = (key: string, make: DeltaMaker, isKnown: boolean): Write =>
     isKnown ? writes.submit(replica(), key, make) : writes.submitWhenLoaded(replica(), key, make);
   return live<T, Omit<LiveMap<T>, keyof ReturnType<typeof live>>>(replica, {
     get: (key) => {
@@ -39,8 +39,15 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
         replica().cell(key)?.kind === 'fields',
       );
     },
-    delete: (key) => change(key, (stamp, _, cell) => deleteDelta(cell?.kind, stamp)),
-    touch: (key) => change(key, (stamp, _, cell) => touchDelta(cell, stamp.ms)),
+    delete: (key) =>
+      change(key, (stamp, _, cell) => deleteDelta(cell?.kind, stamp), !!replica().cell(key)),
+    touch: (key) =>
+      change(
+        key,
+        (stamp, _, cell) => touchDelta(cell, stamp.ms),
+        // What is shown meanwhile may be an update alone, which tells no idle time.
+        !!touchDelta(replica().cell(key), replica().nowMs()),
+      ),
   });
 }
 

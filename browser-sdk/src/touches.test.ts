@@ -65,6 +65,24 @@ it('a touch that an earlier page made by reading is no write of which anybody is
   expect(refused).toEqual([]);
 });
 
+it('a touch waits for what is kept, though an update of its object is shown before that', async () => {
+  let nowMs = Date.now();
+  const client = connect({ storage: new MemoryStore(), now: () => nowMs });
+  const todo = client.getMap('cards', { where: { list: 'todo' } });
+  const earlier = client.getMap('cards');
+  await earlier.set('a', MILK, { maxIdleMs: HOUR }).server;
+  client.release('cards');
+  await until('it is let go of', () => earlier.status === 'local');
+  client.connection.pause();
+  todo.update('a', { text: 'oat' });
+  nowMs += HOUR - 1_000;
+  const cards = client.getMap('cards');
+  await cards.touch('a').local;
+  await cards.loaded;
+  nowMs += 2_000;
+  expect(cards.has('a')).toBe(true);
+});
+
 describe('a selection', () => {
   function synced(wallMs: () => number = () => 1): Replica {
     const replica = new Replica('cards?{"list":"todo"}', 'map', wallMs, () => {});
