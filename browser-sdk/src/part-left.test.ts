@@ -56,3 +56,22 @@ it('a selection is saved with its position again once the server has had the tim
   expect([...replica.dirty]).toEqual([own]);
   expect(replica.kept(own).position).toBe(position);
 });
+
+it('a selection that was saved with an own move is saved without it once that has lost', () => {
+  const partition = partitionOf('a');
+  const open = (list: string): Replica =>
+    new Replica(
+      `cards?{"list":"${list}"}`,
+      'map',
+      () => 50,
+      vi.fn(),
+      () => [doing, done],
+    );
+  const [doing, done] = [open('doing'), open('done')];
+  const keptKeys = (): string[] => Array.from(doing.kept(partition).cells, ([key]) => key);
+  for (const replica of [doing, done]) replica.take('a', set(1, { ...MILK, list: 'doing' }));
+  expect(keptKeys()).toEqual(['a']);
+  doing.dirty.delete(partition);
+  done.confirm(partition, 'a', set(2, DONE));
+  expect([[...doing.dirty], keptKeys()]).toEqual([[partition], []]);
+});

@@ -104,8 +104,10 @@ export class Part {
       if (isWritten) {
         // Only those that show it, as each looks at all others.
         for (const sibling of this.#siblings())
-          if (!sibling.slices[partitionOf(key)]?.cells.get(key) && sibling.get(key))
+          if (!sibling.slices[partitionOf(key)]?.cells.get(key) && sibling.get(key)) {
+            sibling.keepTaken(key);
             sibling.refresh(key);
+          }
       }
       return cell;
     }
