@@ -56,6 +56,14 @@ describe('the clock', () => {
     expect(kept).toEqual([-5_000, 0, 0]);
   });
 
+  it('leaves what is kept as it is behind a late answer that contradicts nothing', () => {
+    const kept: number[] = [];
+    const clock = new HybridClock(() => 100_000_000, 'w');
+    clock.assume(-300_000, (ms) => kept.push(ms));
+    clock.correct(99_400_000, 600_000);
+    expect([clock.offsetMs, kept]).toEqual([-300_000, []]);
+  });
+
   it('goes on without a server though a wall clock that was ahead is set right', () => {
     const passed = vi.spyOn(performance, 'now').mockReturnValue(5);
     let wall = 8_000_000;

@@ -78,7 +78,7 @@ export class HybridClock {
     this.#advance(highWaterMs, COUNTER_MAX);
   }
 
-  /** Goes by an offset that was learned earlier, until the server contradicts it. Whenever that tells its time, `onOffset` gets what is sure, or 0. */
+  /** Goes by an offset that was learned earlier, until the server contradicts it. Whenever that does, or confirms it promptly, `onOffset` gets what is sure, or 0. */
   assume(offsetMs: number, onOffset: (offsetMs: number) => void): void {
     this.#offsetMs = offsetMs;
     this.#onOffset = onOffset;
@@ -94,7 +94,8 @@ export class HybridClock {
     const offsetMs = serverMs + roundTripMs / 2 - this.#wallMs();
     const isWrong = Math.abs(offsetMs - this.#offsetMs) > roundTripMs / 2 + 1;
     if (isWrong) this.#offsetMs = offsetMs;
-    this.#onOffset?.(Math.abs(this.#offsetMs) > roundTripMs + SURE_MS ? this.#offsetMs : 0);
+    if (isWrong || roundTripMs < SURE_MS)
+      this.#onOffset?.(Math.abs(this.#offsetMs) > roundTripMs + SURE_MS ? this.#offsetMs : 0);
     return isWrong;
   }
 
