@@ -71,7 +71,7 @@ export class OtherTabs {
   join(replica: Replica, own: Iterable<PendingOp>): void {
     this.#expire();
     for (const [op] of this.#unsaved.values()) {
-      // Only those of others, which have no id: its own this tab saves before it loads a map anew, or keeps as strays.
+      // Only those of others, which have no id: its own this tab has in the replicas that were open, or keeps as strays.
       if (op.map === replica.map && !op.id) removeFrom(replica, op, true);
     }
     for (const op of [...own, ...this.#shown.values()]) {
@@ -150,6 +150,8 @@ export class OtherTabs {
   }
 
   #keep(op: PendingOp): void {
+    // Who takes it over has it confirmed once more: it is the newest then.
+    this.#unsaved.delete(keyOf(op.name));
     this.#unsaved.set(keyOf(op.name), [op, performance.now()]);
   }
 

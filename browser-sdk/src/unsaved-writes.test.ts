@@ -14,6 +14,7 @@ import { until } from '../test/support/until.ts';
 import type { TopGunClient } from './client.ts';
 import { Deferred } from './deferred.ts';
 import { IndexedDbStore } from './indexeddb-store.ts';
+import type { StoredOp } from './store.ts';
 
 beforeEach(() => {
   vi.stubGlobal('indexedDB', new IDBFactory());
@@ -101,6 +102,22 @@ describe('a write of one tab that is confirmed and not saved', () => {
     await heardBy(two);
     passTime(60_001);
     expect(await keysIn(two.getMap('numbers'))).toEqual(['a']);
+  });
+
+  it('is in no map after a minute, though one from before it was confirmed again', async () => {
+    const two = await openOtherTab();
+    const other = new BroadcastChannel(`topgun ${peer.url}  1`);
+    onTestFinished(() => other.close());
+    const confirm = (op: StoredOp): Promise<void> => {
+      other.postMessage({ ops: [op], settled: [{ ...op, isConfirmed: true }] });
+      return heardBy(two);
+    };
+    await confirm(writeOfAnother('taken over', 1));
+    await confirm(writeOfAnother('old', 2));
+    passTime(40_000);
+    await confirm(writeOfAnother('taken over', 1));
+    passTime(20_001);
+    expect(await keysIn(two.getMap('numbers'))).toEqual(['taken over']);
   });
 
   it('is not told to the client of the next person', async () => {
