@@ -16,6 +16,13 @@ import java.util.function.Function;
 
 /** A write that the server has not confirmed. */
 final class PendingOp implements Replica.Delta {
+    /** Covers an operation's share of a frame's heads, runs and indices. */
+    private static final int PER_OP_BYTES = 32;
+    /** A field's name stands in a table, and its index in the place of the name. */
+    private static final int INDEX_BYTES = 5;
+    /** The sums of a share may grow until it is sent. */
+    private static final int SUMS_BYTES = 16;
+
     /** What becomes of it next. */
     enum State {
         UNSENT,
@@ -69,7 +76,10 @@ final class PendingOp implements Replica.Delta {
         this.stamp = stamp;
         this.front = front;
         this.cell = delta.apply(stamp);
-        this.bytes = replica.frameBytes(key, cell);
+        int more = cell instanceof FieldsCell fields
+                ? fields.size() * INDEX_BYTES
+                : cell instanceof CounterCell ? SUMS_BYTES : 0;
+        this.bytes = replica.canonicalBytes(key, cell) + replica.map().name().length() + PER_OP_BYTES + more;
     }
 
     @Override

@@ -2,8 +2,6 @@ package io.topgun.client;
 
 import io.topgun.client.repair.Slice;
 import io.topgun.crdt.Cell;
-import io.topgun.crdt.CounterCell;
-import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
@@ -30,13 +28,6 @@ import java.util.stream.Stream;
  * meanwhile.
  */
 final class Replica {
-    /** Covers an operation's share of a frame's heads, runs and indices. */
-    private static final int PER_OP_BYTES = 32;
-    /** A field's name stands in a table, and its index in the place of the name. */
-    private static final int INDEX_BYTES = 5;
-    /** The sums of a share may grow until it is sent. */
-    private static final int SUMS_BYTES = 16;
-
     private final String name;
     private final OpenMap map;
     private final Optional<Selection> selection;
@@ -241,12 +232,8 @@ final class Replica {
         return MapKind.of(cell) == map.kind() && cell.isVisible(nowMs);
     }
 
-    /** What an operation with a delta takes of a frame at most. */
-    int frameBytes(String key, Cell delta) {
-        int more = delta instanceof FieldsCell fields
-                ? fields.size() * INDEX_BYTES
-                : delta instanceof CounterCell ? SUMS_BYTES : 0;
-        return codec.canonical(key, delta).length + map.name().length() + PER_OP_BYTES + more;
+    int canonicalBytes(String key, Cell cell) {
+        return codec.canonical(key, cell).length;
     }
 
     /** The writes of a key that are not confirmed. */
