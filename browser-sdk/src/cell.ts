@@ -30,11 +30,10 @@ export type Cell = ValueCell | FieldsCell | OrCell | CounterCell;
 
 /** Gives `a` itself when `b` adds nothing. Cells of different kinds never merge; callers check `kind` first. */
 export function merge(a: Cell, b: Cell): Cell {
-  if (a.kind === 'value' && b.kind === 'value') return mergeValues(a, b);
-  if (a.kind === 'fields' && b.kind === 'fields') return mergeFields(a, b);
-  if (a.kind === 'or' && b.kind === 'or') return mergeTags(a, b);
-  if (a.kind === 'counter' && b.kind === 'counter') return mergeCounters(a, b);
-  throw new TypeError('two kinds');
+  if (a.kind === 'value') return mergeValues(a, b as ValueCell);
+  if (a.kind === 'fields') return mergeFields(a, b as FieldsCell);
+  if (a.kind === 'or') return mergeTags(a, b as OrCell);
+  return mergeCounters(a, b as CounterCell);
 }
 
 /** Neither adds anything to the other. */

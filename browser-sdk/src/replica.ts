@@ -169,7 +169,7 @@ export class Replica {
 
   /** Lays what is pending over what another replica of the map has, which is loaded now. */
   rebase(other: Replica): void {
-    for (const key of this.part ? this.#merged.keys() : [])
+    for (const key of this.#merged.keys())
       if (other.slices[partitionOf(key)]?.cells.get(key)) this.refresh(key);
   }
 
