@@ -22,8 +22,8 @@ export type ServerResult =
   | Rejection;
 
 /**
- * One write. It is visible in the map at once; where it depends on what the key holds, as `update`, `delete` and `remove` do, not before the
- * map is loaded. Neither promise ever rejects, so both may be ignored.
+ * One write. It is visible in the map at once; where it depends on what the key holds, as `update`, `delete`, `touch` and `remove` do, not
+ * before the map is loaded. Neither promise ever rejects, so both may be ignored.
  */
 export interface Write {
   /** Unique within this client. */
@@ -119,7 +119,7 @@ export interface LiveMap<T> extends Live<T> {
   delete(key: string): Write;
   /**
    * Keeps an entry that was set with `maxIdleMs` from going idle, or brings it back if it has.
-   * Does nothing if this client has none, so where nothing is kept, as on a server, await `synced` first.
+   * Does nothing if this map or selection has none, so where nothing is kept, as on a server, await `synced` first.
    */
   touch(key: string): Write;
 }

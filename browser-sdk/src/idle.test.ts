@@ -154,9 +154,10 @@ describe('an entry with an idle time', () => {
     expect(map.get('a')).toEqual({ by: 'ada' });
   });
 
-  it('can expire besides', () => {
+  it('can expire besides', async () => {
     const { client, turnTo } = offline();
     const map = client.getMap<number>('sessions');
+    await map.loaded;
     map.set('a', 1, { maxIdleMs: 1_000, ttlMs: 1_500 });
     turnTo(900);
     map.touch('a');
@@ -246,6 +247,7 @@ describe('an entry with an idle time', () => {
   it('comes back when it is touched after all, as by a machine that has slept', async () => {
     const { client, turnTo } = offline();
     const map = client.getMap<string>('present');
+    await map.loaded;
     map.set('me', 'here', { maxIdleMs: 1_000 });
     turnTo(5_000);
     expect(map.get('me')).toBeUndefined();

@@ -14,7 +14,7 @@ const TOUCH_AFTER = 0.25;
 /** The handle of a map on its replica. */
 export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
   /** Of which kind the delta must be is known once what this browser kept is loaded. */
-  const change = (key: string, make: DeltaMaker, isKnown: boolean): Write =>
+  const change = (key: string, make: DeltaMaker, isKnown?: boolean): Write =>
     isKnown ? writes.submit(replica(), key, make) : writes.submitWhenLoaded(replica(), key, make);
   return live<T, Omit<LiveMap<T>, keyof ReturnType<typeof live>>>(replica, {
     get: (key) => {
@@ -41,18 +41,13 @@ export function liveMap<T>(replica: () => Replica, writes: Writes): LiveMap<T> {
     },
     delete: (key) =>
       change(key, (stamp, _, cell) => deleteDelta(cell?.kind, stamp), !!replica().cell(key)),
-    touch: (key) =>
-      change(
-        key,
-        (stamp, _, cell) => touchDelta(cell, stamp.ms),
-        // What is shown meanwhile may be an update alone, which tells no idle time.
-        !!touchDelta(replica().cell(key), replica().nowMs()),
-      ),
+    // What is shown meanwhile may be an update alone, or an object that was set anew since.
+    touch: (key) => change(key, (stamp, _, cell) => touchDelta(cell, stamp.ms)),
   });
 }
 
 function isToBeTouched(replica: Replica, key: string): boolean {
-  const cell = replica.expiries.has(key) ? replica.cell(key) : undefined;
+  const cell = replica.expiries.has(key) && replica.cell(key);
   if (!cell) return false;
   const { idleMs, touchedMs } = lifeOf(cell);
   return idleMs !== 0 && replica.nowMs() >= touchedMs + idleMs * TOUCH_AFTER;

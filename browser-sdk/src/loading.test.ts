@@ -38,6 +38,29 @@ describe('what is written to a map while it is loading', () => {
     expect(map.get('k')).toEqual({ a: 0, x: 1, y: 2 });
   });
 
+  it('touches what the page before has set anew and not sent', async () => {
+    let nowMs = Date.now();
+    const storage = new HeldStore();
+    const before = connect({ storage, now: () => nowMs });
+    await before.getMap('m').synced;
+    await before.getMap('m').set('k', { a: 0 }, { maxIdleMs: 60_000 }).server;
+    before.connection.pause();
+    before.getMap('m').set('k', { a: 1 }, { maxIdleMs: 60_000 });
+    await before.close();
+    nowMs += 50_000;
+    const held = new Deferred<void>();
+    storage.held = held.promise;
+    const client = connect({ storage, now: () => nowMs });
+    client.connection.pause();
+    const map = client.getMap('m');
+    await until('the entry shows', () => map.has('k'));
+    map.touch('k');
+    held.resolve();
+    await map.loaded;
+    nowMs += 20_000;
+    expect(map.peek('k')).toEqual({ a: 1 });
+  });
+
   it('comes before what is written as loading ends', async () => {
     const storage = new MemoryStore();
     await keepAsValue(storage);
