@@ -2,6 +2,7 @@ import type { Live } from './api.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import type { HybridClock } from './clock.ts';
 import { Deferred } from './deferred.ts';
+import { isTouch } from './delta.ts';
 import { storageFailed, TopGunError } from './error.ts';
 import { isReadName, type Limits } from './limits.ts';
 import { loadKept } from './loading.ts';
@@ -163,6 +164,9 @@ export class OpenMaps {
     }
     // With what the page before had not sent: else what is set where nothing seems to be would replace it.
     await adopted();
+    // A touch counts only over its object, which another page may have set.
+    for (const op of sender.outbox.all())
+      if (isTouch(op.cell) && replica.lift(op.key, op)) replica.addPending(op.key, op);
     replica.setStatus('local');
     if (this.#replicas.get(replica.name) !== replica) return;
     const siblings = this.of(replica.map);

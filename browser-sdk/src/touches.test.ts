@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { connect, peer } from '../test/support/clients.ts';
 import { haltElapsed } from '../test/support/elapsed.ts';
 import { until } from '../test/support/until.ts';
 import type { RejectedWrite } from './api.ts';
 import { type Cell, lifeOf } from './cell.ts';
+import type { TopGunClient } from './client.ts';
 import { setDelta, touchDelta, updateDelta } from './delta.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { MemoryStore } from './memory-store.ts';
@@ -81,6 +82,28 @@ it('a touch waits for what is kept, though an update of its object is shown befo
   await cards.loaded;
   nowMs += 2_000;
   expect(cards.has('a')).toBe(true);
+});
+
+it('a touch of an earlier page counts, though it is taken over before the page that has set its object', async () => {
+  let nowMs = Date.now();
+  const storage = new MemoryStore();
+  const openPage = (): TopGunClient => {
+    const client = connect({ storage, now: () => nowMs });
+    client.connection.pause();
+    nowMs += HOUR * 0.75;
+    return client;
+  };
+  const first = openPage();
+  first.getMap('cards').set('a', MILK, { maxIdleMs: HOUR });
+  await first.close();
+  const second = openPage();
+  second.getMap('cards').touch('a');
+  await second.close();
+  // A browser gives them by their names, which are random.
+  vi.spyOn(storage, 'writers').mockResolvedValue((await storage.writers()).toReversed());
+  const cards = openPage().getMap('cards');
+  await cards.loaded;
+  expect(cards.get('a')).toEqual(MILK);
 });
 
 describe('a selection', () => {
