@@ -7,7 +7,7 @@ import { isKey, type Limits } from './limits.ts';
 import type { PendingOp } from './outbox.ts';
 import type { Replica } from './replica.ts';
 import type { Sender } from './sender.ts';
-import type { Stamp } from './stamp.ts';
+import { compareStamps, type Stamp } from './stamp.ts';
 import { isPlainObject, normalize } from './value.ts';
 
 /** Makes the delta of a call from the cell that is there, or null if there is nothing to change; throws a `TopGunError`. */
@@ -90,6 +90,9 @@ export class Writes {
     const written = replica.loaded.promise.then(() => {
       this.#waiting.delete(written);
       const stamp = { ...made, ms: made.ms + this.#clock.postdatedMs - postdatedMs };
+      const cell = replica.cell(key);
+      // It has lost already; but at a server a value takes the place of an object of its millisecond, also of a later one.
+      if (cell?.kind === 'value' && compareStamps(cell, stamp) > 0) return nothingToDo(stamp);
       return this.#write(id, replica, key, stamp, make, 0);
     });
     this.#waiting.set(written, replica);

@@ -171,6 +171,23 @@ describe('the node', () => {
     }
   });
 
+  it('keeps an object that is set behind a delete which has waited for its map', async () => {
+    const name = freshMap();
+    // Ahead, so that the stamps of both calls have one millisecond.
+    let nowMs = Date.now() + 500;
+    const options = { storage: new MemoryStore(), now: () => nowMs };
+    const before = connect(options);
+    before.connection.pause();
+    before.getMap(name).set('k', null);
+    await before.close();
+    nowMs += 100;
+    const map = connect(options).getMap(name);
+    await Promise.all([map.delete('k').server, map.set('k', { a: 1 }).server]);
+    const other = connect().getMap(name);
+    await other.synced;
+    expect(other.get('k')).toEqual({ a: 1 });
+  });
+
   it('rejects a change of fields where another value is, which is rolled back', async () => {
     const name = freshMap();
     const [a, b] = [connect(), connect()];
