@@ -40,6 +40,7 @@ final class ClientCore implements Connection.Owner {
 
     private static final String AGENT = "topgun-client-java/0.1";
     private static final String CLOSED = "The client was closed";
+    private static final String OUT_OF_REACH = "Writes wait for {0}: this server gets to {1}";
     /** With a position for each partition. */
     private static final int SUBSCRIBE_BYTES_MAX = 10_240;
 
@@ -121,9 +122,8 @@ final class ClientCore implements Connection.Owner {
     /** The replica of those entries of a map that hold some values; else the same. */
     Replica selection(String map, Type type, Map<String, ?> fields) {
         OpenMap.checkName(map, limits());
-        String name =
-                new EntryCodec<>(mapper(), type).select(map, fields, limits()).name();
-        return open(name, map, MapKind.VALUES, Optional.empty());
+        var selection = new EntryCodec<>(mapper(), type).select(map, fields, limits());
+        return open(selection.name(), map, MapKind.VALUES, Optional.empty());
     }
 
     private Replica open(String name, String mapName, MapKind kind, Optional<Replica> released) {
@@ -261,8 +261,11 @@ final class ClientCore implements Connection.Owner {
         return reads.read(live.replica.map().name(), key, locks.isAnyHeld())
                 .thenApplyAsync(
                         found -> turns.call(() -> {
+                            // Own writes go to the map that another handle may have opened anew.
+                            Replica now = replicas.getOrDefault(live.name(), live.replica);
                             found.forEach(entry -> receding.showAhead(live.replica, key, entry.cell()));
-                            return live.replica.visible(key);
+                            found.forEach(entry -> receding.showAhead(now, key, entry.cell()));
+                            return now.visible(key);
                         }),
                         turns::outside);
     }
@@ -323,10 +326,8 @@ final class ClientCore implements Connection.Owner {
             return;
         }
         settings.ack()
-                .filter(wanted -> wanted.compareTo(welcome.highestLevel()) > 0)
-                .ifPresent(wanted -> {
-                    LOG.log(WARNING, "Writes wait for {0}: this server gets to {1}", wanted, welcome.highestLevel());
-                });
+                .filter(ack -> ack.compareTo(welcome.highestLevel()) > 0)
+                .ifPresent(ack -> LOG.log(WARNING, OUT_OF_REACH, ack, welcome.highestLevel()));
         long behindMs = clock.learn(welcome.serverMs(), roundTripMs);
         if (behindMs > 0) {
             sender.postdate(behindMs);

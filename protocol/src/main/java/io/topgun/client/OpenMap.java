@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A map as a client has it: its replica, those of selections of it, or both. What is written to the map is shown by each of them that it
@@ -91,7 +92,7 @@ final class OpenMap {
     /** Shows a write that is not confirmed. */
     void lay(String key, Delta write) {
         barred = Optional.empty();
-        Optional<Cell> known = replicas.stream().anyMatch(Replica::isSelection) ? known(key) : Optional.empty();
+        Optional<Cell> known = hasSelection() ? known(key) : Optional.empty();
         replicas.forEach(replica -> lay(replica, key, write, known));
     }
 
@@ -126,14 +127,8 @@ final class OpenMap {
      * the write is shown.
      */
     void confirm(String key, Delta write) {
-        for (Replica replica : replicas) {
-            if (replica.isSelection() && replica.concerns(key)) {
-                Cell delta = write.cell();
-                receding.keep(
-                        replica,
-                        key,
-                        known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta));
-            }
+        if (hasSelection()) {
+            keepInView(key, write.cell());
         }
         for (Replica replica : replicas) {
             if (touchesNothing(replica, key, write, Optional.empty())) {
@@ -143,6 +138,25 @@ final class OpenMap {
                 replica.confirm(key, write);
             }
         }
+    }
+
+    /** Also in a selection that a later write takes the entry out of: the DELTA of this one would bring it in for a moment. */
+    private void keepInView(String key, Cell delta) {
+        Cell now = known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
+        // Without earlier writes, which go in their time: or who writes on would be shown for good what has lost.
+        Cell kept = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
+        for (Replica replica : replicas) {
+            if (replica.isSelection()
+                    && (replica.isSelected(now)
+                            || replica.concerns(key)
+                            || receding.shown(replica, key).isPresent())) {
+                receding.keep(replica, key, kept);
+            }
+        }
+    }
+
+    private boolean hasSelection() {
+        return replicas.stream().anyMatch(Replica::isSelection);
     }
 
     /**
@@ -172,8 +186,16 @@ final class OpenMap {
                 why.getMessage());
     }
 
-    /** What any replica has of an entry, or has had before it left a selection. */
+    /** What the server has of an entry as far as any replica knows, with the writes that it has acknowledged and not sent yet. */
     Optional<Cell> known(String key) {
+        Stream<Cell> untold = replicas.stream()
+                .filter(replica -> !replica.isPartial(key))
+                .flatMap(replica -> receding.shown(replica, key).stream());
+        return Stream.concat(sent(key).stream(), untold).reduce(Kinds::merge);
+    }
+
+    /** What any replica has of an entry, or has had before it left a selection. */
+    private Optional<Cell> sent(String key) {
         return first(key, slice -> slice.get(key)).or(() -> first(key, slice -> slice.unselected(key)));
     }
 

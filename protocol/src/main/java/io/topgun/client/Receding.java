@@ -4,10 +4,13 @@ import io.topgun.client.Touches.Entry;
 import io.topgun.client.repair.Repair;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
+import io.topgun.crdt.Kinds;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,6 +26,8 @@ final class Receding {
     private final LongSupplier elapsedMs;
     /** The latest of an entry first. */
     private final Map<Entry, Deque<Shown>> all = new LinkedHashMap<>();
+    /** Those of each entry as one: they may be hundreds, and are asked for with each write. */
+    private final Map<Entry, Cell> merged = new HashMap<>();
 
     private boolean lags;
 
@@ -69,7 +74,9 @@ final class Receding {
     void keep(Replica replica, String key, Cell cell) {
         Shown shown = new Shown(cell, elapsedMs.getAsLong() + SHOWN_FOR_MS);
         replica.lay(key, shown);
-        Deque<Shown> ofEntry = all.computeIfAbsent(new Entry(replica, key), none -> new ArrayDeque<>(1));
+        Entry entry = new Entry(replica, key);
+        merged.merge(entry, cell, Kinds::merge);
+        Deque<Shown> ofEntry = all.computeIfAbsent(entry, none -> new ArrayDeque<>(1));
         while (!ofEntry.isEmpty() && Cells.contains(cell, ofEntry.getFirst().cell)) {
             replica.lift(key, ofEntry.removeFirst());
         }
@@ -78,6 +85,11 @@ final class Receding {
             replica.lift(key, ofEntry.removeLast());
         }
         ofEntry.addFirst(shown);
+    }
+
+    /** All that a replica keeps in view of a key. */
+    Optional<Cell> shown(Replica replica, String key) {
+        return merged.isEmpty() ? Optional.empty() : Optional.ofNullable(merged.get(new Entry(replica, key)));
     }
 
     /** Whether changes wait at the server. */
@@ -102,6 +114,12 @@ final class Receding {
             replica.lift(key, ofEntry.removeLast());
         }
         if (ofEntry.size() < before) {
+            merged.compute(
+                    new Entry(replica, key),
+                    (entry, was) -> ofEntry.stream()
+                            .map(Shown::cell)
+                            .reduce(Kinds::merge)
+                            .orElse(null));
             replica.refresh(key); // once: it costs as much as lies over the key
         }
     }

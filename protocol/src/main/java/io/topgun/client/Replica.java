@@ -3,7 +3,6 @@ package io.topgun.client;
 import io.topgun.client.repair.Slice;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Kinds;
-import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.CellCodec;
@@ -11,6 +10,7 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Selection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +36,14 @@ final class Replica {
     private final Map<String, Set<Delta>> overlay = new HashMap<>();
     /** The merged cells of the keys with an overlay, selected or not. */
     private final Map<String, Cell> merged = new ConcurrentHashMap<>();
+    /** Those of them that are only the news that an entry has left a selection: they lack the overlay, and most fields. */
+    private final Set<String> partial = new HashSet<>();
 
-    private final Expiries expiries;
+    private final News news;
     private final Listeners listeners;
     private volatile CompletableFuture<Void> synced = new CompletableFuture<>();
     private final ClientClock clock;
     private final Turns turns;
-    private Set<String> changed = new LinkedHashSet<>();
     private volatile boolean complete;
     private boolean refused;
     private volatile boolean released;
@@ -65,7 +66,7 @@ final class Replica {
         this.selection = Selection.of(name);
         this.clock = clock;
         this.turns = turns;
-        this.expiries = new Expiries(clock.nowMs());
+        this.news = new News(clock, this::isVisible, () -> turns.touch(this));
         slices = IntStream.range(0, Partitions.COUNT)
                 .mapToObj(partition -> new Slice(codec, this::confirmed, selection))
                 .toList();
@@ -103,7 +104,15 @@ final class Replica {
     }
 
     private void cover(String key, Cell cell) {
-        merged.put(key, slice(Partitions.of(key)).behind(key, cell));
+        Slice slice = slice(Partitions.of(key));
+        Optional<Cell> whole = slice.behind(key, cell);
+        merged.put(key, whole.or(() -> slice.farewell(key)).orElseThrow());
+        var unused = whole.isPresent() ? partial.remove(key) : partial.add(key);
+    }
+
+    private void uncover(String key) {
+        merged.remove(key);
+        partial.remove(key);
     }
 
     /** What is written from now on is later than this, though it may not be selected. */
@@ -129,16 +138,24 @@ final class Replica {
         complete = false;
     }
 
-    /** Nothing changes here any more. */
+    /** Nothing changes here any more: what is shown until the server sends it stays, and is compared if the map is live again. */
     void release() {
         released = true;
+        news.end();
+        for (String key : List.copyOf(merged.keySet())) {
+            if (!cell(key).equals(confirmedCell(key))) {
+                Slice slice = slice(Partitions.of(key));
+                slice.forgetPosition();
+                cell(key).ifPresentOrElse(cell -> slice.put(key, cell), () -> slice.remove(key));
+            }
+        }
         fail(new ProtocolException(ErrorCode.NOT_PERSISTED, "The map was released"));
     }
 
     /** Has the cells and positions of one that was released, as if its connection had been lost. */
     void resume(Replica before) {
         IntStream.range(0, Partitions.COUNT).forEach(each -> slice(each).resume(before.slice(each)));
-        changed.clear(); // they have been shown all along
+        news.take(); // they have been shown all along
     }
 
     boolean isReleased() {
@@ -163,7 +180,7 @@ final class Replica {
         return slice(Partitions.of(key)).get(key);
     }
 
-    private boolean isSelected(Cell cell) {
+    boolean isSelected(Cell cell) {
         return selection.isEmpty() || selection.get().has(cell);
     }
 
@@ -183,13 +200,23 @@ final class Replica {
         return own.isPresent() || selection.isEmpty() ? own : map.known(key);
     }
 
-    /** Whether it has an entry, or shows it though the server has not sent it under its name. */
+    /** Whether it has or shows an entry, has had it, or may still be sent it as it was. */
     boolean concerns(String key) {
-        return confirmedCell(key).isPresent() || cell(key).isPresent();
+        Slice slice = slice(Partitions.of(key));
+        return (isBehind() && !slice.isCaughtUp())
+                || cell(key)
+                        .or(() -> slice.get(key))
+                        .or(() -> slice.unselected(key))
+                        .isPresent();
     }
 
     boolean isSelection() {
         return selection.isPresent();
+    }
+
+    /** Whether an entry with an overlay has left a selection as another one than is known here. */
+    boolean isPartial(String key) {
+        return partial.contains(key);
     }
 
     /** Whether deltas lie over what others know. */
@@ -250,13 +277,17 @@ final class Replica {
 
     /** Shows a delta that is not confirmed. */
     void lay(String key, Delta delta) {
-        lay(key, delta, map.known(key));
+        lay(key, delta, isSelection() && !merged.containsKey(key) ? map.known(key) : Optional.empty());
     }
 
     /** The same with what {@link OpenMap#known} gives, which takes a look at all replicas. */
     void lay(String key, Delta delta, Optional<Cell> known) {
         Optional<Cell> before = cell(key);
         overlay.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(delta);
+        if (isPartial(key)) {
+            refresh(key);
+            return;
+        }
         Optional<Cell> under =
                 before.or(() -> Optional.ofNullable(merged.get(key))).or(() -> known.filter(cell -> isSelection()));
         cover(
@@ -273,7 +304,7 @@ final class Replica {
         }
         Optional<Cell> before = cell(key);
         if (lift(key, delta)) {
-            merged.remove(key);
+            uncover(key);
             show(key, before);
         }
     }
@@ -304,7 +335,7 @@ final class Replica {
                 .map(isValue ? Delta::asValue : Delta::cell)
                 .reduce(Kinds::merge)
                 .map(own -> under.map(cell -> Kinds.merge(cell, own)).orElse(own))
-                .ifPresentOrElse(cell -> cover(key, cell), () -> merged.remove(key));
+                .ifPresentOrElse(cell -> cover(key, cell), () -> uncover(key));
         show(key, before);
     }
 
@@ -323,8 +354,9 @@ final class Replica {
     void replaced(String key, Optional<Cell> before, Optional<Cell> after) {
         Cell own = merged.get(key);
         if (own == null) {
-            show(key, before, after);
-        } else if (after.filter(cell -> cell.kind() == own.kind()).isPresent()
+            news.replaced(key, before, after);
+        } else if (!isPartial(key)
+                && after.filter(cell -> cell.kind() == own.kind()).isPresent()
                 && before.map(cell -> Cells.contains(after.get(), cell)).orElse(true)) {
             Optional<Cell> shown = cell(key);
             merged.put(key, Kinds.merge(own, after.get()));
@@ -335,38 +367,12 @@ final class Replica {
     }
 
     private void show(String key, Optional<Cell> before) {
-        show(key, before, cell(key));
-    }
-
-    private void show(String key, Optional<Cell> before, Optional<Cell> after) {
-        boolean isSame = (before.isPresent() && after.isPresent())
-                ? Cells.lookAlike(before.get(), after.get())
-                : before.equals(after);
-        if (!isSame) {
-            // What has ended is told once, by its end; and a tombstone, where nothing was, is nothing to tell.
-            boolean shown = expiries.has(key) || isShown(before);
-            expiries.set(key, after.map(Cells::lifeOf).orElse(Life.FOREVER).endMs());
-            boolean isTouch = isShown(before) && after.isPresent() && Cells.isTouched(before.get(), after.get());
-            if ((shown || isShown(after)) && !isTouch) {
-                change(key);
-            }
-        }
-    }
-
-    private boolean isShown(Optional<Cell> cell) {
-        return cell.isPresent() && isVisible(cell.get(), clock.nowMs());
+        news.replaced(key, before, cell(key));
     }
 
     /** Tells of the entries whose time is over. */
     void expire() {
-        expiries.take(clock.nowMs()).forEach(this::change);
-    }
-
-    private void change(String key) {
-        if (!released) {
-            changed.add(key);
-            turns.touch(this);
-        }
+        news.expire();
     }
 
     Listeners listeners() {
@@ -380,8 +386,6 @@ final class Replica {
 
     /** The keys that changed since the last time. */
     Set<String> takeChanged() {
-        Set<String> taken = changed;
-        changed = new LinkedHashSet<>();
-        return taken;
+        return news.take();
     }
 }

@@ -90,14 +90,14 @@ final class Departed {
                 : (after instanceof ValueCell value && value.value().isPresent());
     }
 
-    /** What to show of an entry with own writes, if it has left: nothing that is selected, unless all that it is now is known. */
-    Cell behind(String key, Cell cell) {
+    /** What to show of an entry with own writes, if it has left: nothing, unless all that it is now is known. */
+    Optional<Cell> behind(String key, Cell cell) {
         Left left = entries.get(key);
         if (left == null) {
-            return cell;
+            return Optional.of(cell);
         }
         Cell all = Kinds.merge(left.cell, asSentBehind(left.cell, cell));
-        return staysWhole(cell, all) ? all : left.cell;
+        return staysWhole(cell, all) ? Optional.of(all) : Optional.empty();
     }
 
     /** The server is going to refuse an object that is set behind a value, and to be sent it as one. */
@@ -110,6 +110,10 @@ final class Departed {
                                 .isPresent()
                 ? ObjectValues.toValue(object)
                 : own;
+    }
+
+    Optional<Cell> get(String key) {
+        return Optional.ofNullable(entries.get(key)).map(Left::cell);
     }
 
     void remove(String key) {

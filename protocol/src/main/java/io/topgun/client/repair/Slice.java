@@ -151,9 +151,14 @@ public final class Slice {
         }
     }
 
-    /** What a key holds with own writes, where others may have had the last word. */
-    public Cell behind(String key, Cell cell) {
-        return departed.map(left -> left.behind(key, cell)).orElse(cell);
+    /** What a key holds with own writes, where others may have had the last word; empty if only its {@link #farewell} is known. */
+    public Optional<Cell> behind(String key, Cell cell) {
+        return departed.isPresent() ? departed.get().behind(key, cell) : Optional.of(cell);
+    }
+
+    /** What has come of an entry that is not selected, which may be a part of it. */
+    public Optional<Cell> farewell(String key) {
+        return departed.flatMap(left -> left.get(key));
     }
 
     /** An entry that is not selected, as far as this client knows; empty if it does not know all of it. */

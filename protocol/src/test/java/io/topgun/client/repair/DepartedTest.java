@@ -24,9 +24,9 @@ class DepartedTest {
     void shouldShowAnOwnObjectOnlyWhenItIsSetBehindTheValueAsWhichItsEntryHasLeft() {
         ValueCell farewell = ValueCell.remove(Stamp.of(200, 0, "w"));
         departed.put("k", Optional.of(card(100)), farewell);
-        assertEquals(ObjectValues.toValue(card(300)), departed.behind("k", card(300)));
+        assertEquals(Optional.of(ObjectValues.toValue(card(300))), departed.behind("k", card(300)));
         FieldsCell update = FieldsCell.update(Stamp.of(300, 0, "w"), new String[] {"text"}, new byte[] {2});
-        assertEquals(farewell, departed.behind("k", card(100).merge(update)));
+        assertEquals(Optional.empty(), departed.behind("k", card(100).merge(update)));
     }
 
     /** A selection from which an entry has left as the removal of a value, which outranks any object. */
