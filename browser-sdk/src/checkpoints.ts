@@ -78,7 +78,7 @@ export class Checkpoints {
       // What was written here does not rest: after a reload it would be sent again.
       const restMs = Math.max(atMs, this.#settled[0] ? 0 : this.#restsUntilMs) - performance.now();
       if (restMs > 0) this.#saveIn(Math.min(restMs, LATEST_MS));
-      else void this.save(false);
+      else void this.save();
     }, ms);
   }
 
@@ -86,7 +86,7 @@ export class Checkpoints {
    * Saves now. Never rejects: what could not be saved is tried again later. `atOnce` packs without a
    * pause, for a page that is about to go.
    */
-  save(atOnce: boolean): Promise<void> {
+  save(atOnce?: boolean): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#running = this.#running.then(() => this.#commit(atOnce));
@@ -96,7 +96,7 @@ export class Checkpoints {
   /** Saves a replica that the client lets go of. */
   saveLast(replica: Replica): Promise<void> {
     this.#leaving.add(replica);
-    return this.save(false);
+    return this.save();
   }
 
   stop(): void {
@@ -104,7 +104,7 @@ export class Checkpoints {
     clearTimeout(this.#timer);
   }
 
-  async #commit(atOnce: boolean): Promise<void> {
+  async #commit(atOnce?: boolean): Promise<void> {
     const store = await this.#settings.store;
     const settled = this.#settled.splice(0);
     const dirty = this.#dirty();
@@ -134,7 +134,7 @@ export class Checkpoints {
     }
   }
 
-  async #pack(dirty: [Replica, number][], atOnce: boolean): Promise<StoredSlice[]> {
+  async #pack(dirty: [Replica, number][], atOnce?: boolean): Promise<StoredSlice[]> {
     const slices: StoredSlice[] = [];
     let since = performance.now();
     for (const [replica, partition] of dirty) {
@@ -156,7 +156,7 @@ export class Checkpoints {
   #retry(): void {
     if (this.#isStopped) return;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.save(false), RETRY_MS);
+    this.#timer = setTimeout(() => void this.save(), RETRY_MS);
   }
 
   #dirty(): [Replica, number][] {

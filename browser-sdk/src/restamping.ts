@@ -129,7 +129,6 @@ function movable(ops: readonly PendingOp[], limitMs: number): PendingOp[] {
 
 /** The share of a counter, the tags that an operation adds or removes, or the entry that it touches or that may be touched. */
 function namesIn(op: PendingOp): string[] {
-  if (op.by) return [nameOf(op.stamp)];
-  if (lifeOf(op.cell).idleMs !== 0) return [nameOf(stampOfDelta(op.cell, ''))];
+  if (op.by || lifeOf(op.cell).idleMs !== 0) return [nameOf(stampOfDelta(op.cell, ''))];
   return op.cell.kind === 'or' ? op.cell.tags.map((tag) => nameOf(tag.stamp)) : [];
 }
