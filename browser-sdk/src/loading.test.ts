@@ -61,6 +61,13 @@ describe('what is written to a map while it is loading', () => {
     expect(map.peek('k')).toEqual({ a: 1 });
   });
 
+  it('is refused if it is no value, whatever is set behind it', async () => {
+    const map = connect().getMap<{ at: Date } | null>('m');
+    const { server } = map.update('k', { at: new Date() });
+    map.set('k', null);
+    expect(await server).toMatchObject({ code: 'INVALID_VALUE' });
+  });
+
   it('comes before what is written as loading ends', async () => {
     const storage = new MemoryStore();
     await keepAsValue(storage);

@@ -91,8 +91,9 @@ export class Writes {
       this.#waiting.delete(written);
       const stamp = { ...made, ms: made.ms + this.#clock.postdatedMs - postdatedMs };
       const cell = replica.cell(key);
-      // It has lost already; but at a server a value takes the place of an object of its millisecond, also of a later one.
-      if (cell?.kind === 'value' && compareStamps(cell, stamp) > 0) return nothingToDo(stamp);
+      // It has lost against an object that was set meanwhile; but at a server a value takes the place of one of its millisecond.
+      if (cell?.kind === 'value' && isPlainObject(cell.value) && compareStamps(cell, stamp) > 0)
+        return nothingToDo(stamp);
       return this.#write(id, replica, key, stamp, make, 0);
     });
     this.#waiting.set(written, replica);
@@ -147,12 +148,9 @@ export class Writes {
     }
     const cell = replica.cell(key);
     const delta = made(make, stamp, limits, cell);
-    const kind = cell?.kind;
-    const isToReplace = kind === 'fields' && delta?.kind === 'value';
-    if (delta && kind && kind !== delta.kind && !isToReplace) {
-      throw new TopGunError('KIND_MISMATCH', `the key holds a ${kind}, not a ${delta.kind}`);
-    }
-    return delta;
+    if (!cell || !delta || cell.kind === delta.kind) return delta;
+    if (cell.kind === 'fields' && delta.kind === 'value') return delta; // which replaces it
+    throw new TopGunError('KIND_MISMATCH', `the key holds a ${cell.kind}, not a ${delta.kind}`);
   }
 }
 
