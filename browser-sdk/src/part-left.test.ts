@@ -1,9 +1,11 @@
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { DONE, MILK, set, stampAt, update } from '../test/support/cards.ts';
 import { haltElapsed } from '../test/support/elapsed.ts';
 import type { Cell } from './cell.ts';
+import { setDelta, touchDelta } from './delta.ts';
 import { join } from './join.ts';
 import { FOREVER } from './life.ts';
+import { DEFAULT_LIMITS } from './limits.ts';
 import { partitionOf } from './partition.ts';
 import { Replica } from './replica.ts';
 import { valueCell } from './value-cell.ts';
@@ -57,21 +59,48 @@ it('a selection is saved with its position again once the server has had the tim
   expect(replica.kept(own).position).toBe(position);
 });
 
-it('a selection that was saved with an own move is saved without it once that has lost', () => {
+describe('a selection beside another', () => {
   const partition = partitionOf('a');
-  const open = (list: string): Replica =>
-    new Replica(
-      `cards?{"list":"${list}"}`,
-      'map',
-      () => 50,
-      vi.fn(),
-      () => [doing, done],
-    );
-  const [doing, done] = [open('doing'), open('done')];
-  const keptKeys = (): string[] => Array.from(doing.kept(partition).cells, ([key]) => key);
-  for (const replica of [doing, done]) replica.take('a', set(1, { ...MILK, list: 'doing' }));
-  expect(keptKeys()).toEqual(['a']);
-  doing.dirty.delete(partition);
-  done.confirm(partition, 'a', set(2, DONE));
-  expect([[...doing.dirty], keptKeys()]).toEqual([[partition], []]);
+  let doing: Replica;
+  let done: Replica;
+
+  beforeEach(() => {
+    const open = (list: string): Replica =>
+      new Replica(
+        `cards?{"list":"${list}"}`,
+        'map',
+        () => 50,
+        vi.fn(),
+        () => [doing, done],
+      );
+    [doing, done] = [open('doing'), open('done')];
+  });
+
+  function take(cell: Cell): void {
+    for (const replica of [doing, done]) replica.take('a', cell);
+  }
+
+  it('is saved without an own move once that has lost', () => {
+    const keptKeys = (): string[] => Array.from(doing.kept(partition).cells, ([key]) => key);
+    take(set(1, { ...MILK, list: 'doing' }));
+    expect(keptKeys()).toEqual(['a']);
+    doing.dirty.delete(partition);
+    done.confirm(partition, 'a', set(2, DONE));
+    expect([[...doing.dirty], keptKeys()]).toEqual([[partition], []]);
+  });
+
+  it('rewrites a value as the other one has it, not as this client has written it before', () => {
+    const mine = valueCell(stampAt(1), DONE, FOREVER);
+    const theirs = valueCell(stampAt(2), { ...DONE, text: 'theirs' }, FOREVER);
+    take(mine);
+    for (const cell of [mine, theirs]) done.confirm(partition, 'a', cell);
+    expect(doing.cell('a')).toEqual(theirs);
+  });
+
+  it('takes no confirmed touch for the object, which has gone since', () => {
+    const life = { expiresMs: 0, idleMs: 1_000, touchedMs: 1 };
+    take(touchDelta(setDelta(DONE, stampAt(1), life, DEFAULT_LIMITS), 2) as Cell);
+    doing.addPending('a', { cell: update(3, { list: 'doing' }) });
+    expect(doing.get('a')).toBeUndefined();
+  });
 });

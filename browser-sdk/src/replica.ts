@@ -76,7 +76,9 @@ export class Replica {
 
   /** The cell as this client sees it, pending writes included. Of a selection also one that is not selected, if it is known. */
   cell(key: string): Cell | undefined {
-    return this.#cellIn(partitionOf(key), key) ?? this.part?.known(partitionOf(key), key);
+    const cell = this.#cellIn(partitionOf(key), key);
+    const known = this.part?.known(partitionOf(key), key); // which may have changed since, unheard of here
+    return known ? overlay(cell, known) : cell;
   }
 
   get(key: string): Value | undefined {
@@ -162,9 +164,7 @@ export class Replica {
 
   /** Takes back all that is not confirmed: at once, as one by one each would have its key's others merged anew. */
   rollBack(): void {
-    const keys = [...this.#pending.keys()];
-    this.#pending.clear();
-    for (const key of keys) this.refresh(key);
+    for (const key of this.#pending.keys()) if (this.#pending.delete(key)) this.refresh(key);
   }
 
   /** Lays what is pending over what another replica of the map has, which is loaded now. */
@@ -337,7 +337,7 @@ export class Replica {
   /** What the server has taken and what is pending, one or more in all, make of an entry. */
   #over(partition: number, key: string, taken?: Cell, deltas: Iterable<PendingDelta> = []): Cell {
     let cell = this.slices[partition]?.cells.get(key) ?? this.part?.known(partition, key);
-    if (taken) cell = join(cell, taken);
+    if (taken) cell = overlay(cell, taken);
     for (const delta of deltas) cell = overlay(cell, delta.cell);
     return (this.part?.behind(key, cell as Cell) ?? cell) as Cell;
   }
