@@ -86,6 +86,9 @@ final class OpenMap {
         writes.forEach(write -> replica.lift(write.getKey(), write.getValue()));
         writes.stream().map(Map.Entry::getKey).distinct().forEach(replica::refresh);
         replicas.remove(replica);
+        if (replica.isSelection()) { // whose acknowledged writes no server will tell it any more
+            replica.settle().forEach(key -> receding.forget(replica, key));
+        }
         return replicas.isEmpty();
     }
 
@@ -143,14 +146,13 @@ final class OpenMap {
     /** Also in a selection that a later write takes the entry out of: the DELTA of this one would bring it in for a moment. */
     private void keepInView(String key, Cell delta) {
         Cell now = known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
-        // Without earlier writes, which go in their time: or who writes on would be shown for good what has lost.
-        Cell kept = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
+        // Earlier writes go in their time: or who writes on would be shown for good what has lost.
+        Cell later = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
         for (Replica replica : replicas) {
-            if (replica.isSelection()
-                    && (replica.isSelected(now)
-                            || replica.concerns(key)
-                            || receding.shown(replica, key).isPresent())) {
-                receding.keep(replica, key, kept);
+            if (replica.isSelection() && receding.shown(replica, key).isPresent()) {
+                receding.keep(replica, key, later);
+            } else if (replica.isSelection() && (replica.isSelected(now) || replica.concerns(key))) {
+                receding.keep(replica, key, now);
             }
         }
     }
@@ -189,8 +191,7 @@ final class OpenMap {
     /** What the server has of an entry as far as any replica knows, with the writes that it has acknowledged and not sent yet. */
     Optional<Cell> known(String key) {
         Stream<Cell> untold = replicas.stream()
-                .filter(replica -> !replica.isPartial(key))
-                .flatMap(replica -> receding.shown(replica, key).stream());
+                .flatMap(replica -> receding.shown(replica, key).filter(kept -> replica.lends(key, kept)).stream());
         return Stream.concat(sent(key).stream(), untold).reduce(Kinds::merge);
     }
 
@@ -206,11 +207,20 @@ final class OpenMap {
                 .findFirst();
     }
 
+    /** What they have gone on from is in view no more. */
+    void refreshBorrowers(String key) {
+        replicas.stream().filter(replica -> replica.isBorrowing(key)).forEach(replica -> replica.refresh(key));
+    }
+
     /** The confirmed cell of a key is another one in some replica: those that lack it may show what is written to it. */
     void onReplaced(Replica where, String key, Optional<Cell> before, Optional<Cell> after) {
         for (Replica other : replicas) {
             if (other != where && other.isBorrowing(key)) {
-                other.replaced(key, before, after);
+                Optional<Cell> kept = receding.shown(where, key);
+                other.replaced(
+                        key,
+                        before,
+                        after.map(cell -> kept.map(it -> Kinds.merge(cell, it)).orElse(cell)));
             }
         }
     }

@@ -92,6 +92,14 @@ final class Receding {
         return merged.isEmpty() ? Optional.empty() : Optional.ofNullable(merged.get(new Entry(replica, key)));
     }
 
+    /** Takes from view at once what a replica keeps of a key. */
+    void forget(Replica replica, String key) {
+        Entry entry = new Entry(replica, key);
+        merged.remove(entry);
+        Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
+        replica.refresh(key);
+    }
+
     /** Whether changes wait at the server. */
     void onLag(boolean lagsNow) {
         lags = lagsNow;
@@ -114,13 +122,11 @@ final class Receding {
             replica.lift(key, ofEntry.removeLast());
         }
         if (ofEntry.size() < before) {
-            merged.compute(
-                    new Entry(replica, key),
-                    (entry, was) -> ofEntry.stream()
-                            .map(Shown::cell)
-                            .reduce(Kinds::merge)
-                            .orElse(null));
+            Entry entry = new Entry(replica, key);
+            merged.remove(entry);
+            ofEntry.forEach(shown -> merged.merge(entry, shown.cell, Kinds::merge));
             replica.refresh(key); // once: it costs as much as lies over the key
+            replica.map().refreshBorrowers(key);
         }
     }
 }

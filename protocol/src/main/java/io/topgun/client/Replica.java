@@ -10,7 +10,6 @@ import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Selection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +35,8 @@ final class Replica {
     private final Map<String, Set<Delta>> overlay = new HashMap<>();
     /** The merged cells of the keys with an overlay, selected or not. */
     private final Map<String, Cell> merged = new ConcurrentHashMap<>();
-    /** Those of them that are only the news that an entry has left a selection: they lack the overlay, and most fields. */
-    private final Set<String> partial = new HashSet<>();
+    /** What the overlay makes of an entry that has left a selection as another one. Only the news of that is among the merged. */
+    private final Map<String, Cell> outdone = new HashMap<>();
 
     private final News news;
     private final Listeners listeners;
@@ -107,12 +106,12 @@ final class Replica {
         Slice slice = slice(Partitions.of(key));
         Optional<Cell> whole = slice.behind(key, cell);
         merged.put(key, whole.or(() -> slice.farewell(key)).orElseThrow());
-        var unused = whole.isPresent() ? partial.remove(key) : partial.add(key);
+        outdone.compute(key, (same, was) -> whole.isPresent() ? null : cell);
     }
 
     private void uncover(String key) {
         merged.remove(key);
-        partial.remove(key);
+        outdone.remove(key);
     }
 
     /** What is written from now on is later than this, though it may not be selected. */
@@ -138,17 +137,23 @@ final class Replica {
         complete = false;
     }
 
-    /** Nothing changes here any more: what is shown until the server sends it stays, and is compared if the map is live again. */
-    void release() {
-        released = true;
-        news.end();
-        for (String key : List.copyOf(merged.keySet())) {
+    /** Takes what is shown for confirmed, to be compared if the map is live again. Gives the keys with an overlay. */
+    List<String> settle() {
+        List<String> keys = List.copyOf(merged.keySet());
+        for (String key : keys) {
             if (!cell(key).equals(confirmedCell(key))) {
                 Slice slice = slice(Partitions.of(key));
                 slice.forgetPosition();
                 cell(key).ifPresentOrElse(cell -> slice.put(key, cell), () -> slice.remove(key));
             }
         }
+        return keys;
+    }
+
+    /** Nothing changes here any more. */
+    void release() {
+        released = true;
+        news.end();
         fail(new ProtocolException(ErrorCode.NOT_PERSISTED, "The map was released"));
     }
 
@@ -200,23 +205,18 @@ final class Replica {
         return own.isPresent() || selection.isEmpty() ? own : map.known(key);
     }
 
-    /** Whether it has or shows an entry, has had it, or may still be sent it as it was. */
+    /** Whether it has an entry, or shows it though the server has not sent it under its name. */
     boolean concerns(String key) {
-        Slice slice = slice(Partitions.of(key));
-        return (isBehind() && !slice.isCaughtUp())
-                || cell(key)
-                        .or(() -> slice.get(key))
-                        .or(() -> slice.unselected(key))
-                        .isPresent();
+        return confirmedCell(key).isPresent() || cell(key).isPresent();
+    }
+
+    /** Whether others may go on from what it keeps in view: not if it would not hear, or has heard, that the entry is gone. */
+    boolean lends(String key, Cell kept) {
+        return !outdone.containsKey(key) && (confirmedCell(key).isPresent() || isSelected(kept));
     }
 
     boolean isSelection() {
         return selection.isPresent();
-    }
-
-    /** Whether an entry with an overlay has left a selection as another one than is known here. */
-    boolean isPartial(String key) {
-        return partial.contains(key);
     }
 
     /** Whether deltas lie over what others know. */
@@ -284,12 +284,9 @@ final class Replica {
     void lay(String key, Delta delta, Optional<Cell> known) {
         Optional<Cell> before = cell(key);
         overlay.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(delta);
-        if (isPartial(key)) {
-            refresh(key);
-            return;
-        }
-        Optional<Cell> under =
-                before.or(() -> Optional.ofNullable(merged.get(key))).or(() -> known.filter(cell -> isSelection()));
+        Optional<Cell> under = Optional.ofNullable(outdone.getOrDefault(key, merged.get(key)))
+                .or(() -> before)
+                .or(() -> known.filter(cell -> isSelection()));
         cover(
                 key,
                 under.map(cell -> Kinds.merge(cell, cell instanceof ValueCell ? delta.asValue() : delta.cell()))
@@ -355,7 +352,7 @@ final class Replica {
         Cell own = merged.get(key);
         if (own == null) {
             news.replaced(key, before, after);
-        } else if (!isPartial(key)
+        } else if (!outdone.containsKey(key)
                 && after.filter(cell -> cell.kind() == own.kind()).isPresent()
                 && before.map(cell -> Cells.contains(after.get(), cell)).orElse(true)) {
             Optional<Cell> shown = cell(key);

@@ -54,12 +54,8 @@ final class Board {
         subscriptions.on(new Message.Store(0, 100, 1));
     }
 
-    void connect() {
-        sender.goLive(new Message.Welcome(3, nowMs, "n", 271, Level.PERSISTED, Level.PERSISTED, Limits.defaults()));
-    }
-
     void goLive() {
-        connect();
+        sender.goLive(new Message.Welcome(3, nowMs, "n", 271, Level.PERSISTED, Level.PERSISTED, Limits.defaults()));
         subscriptions.on(new Message.Synced(0));
         subscriptions.on(new Message.Synced(1));
     }
@@ -122,8 +118,8 @@ final class Board {
     }
 
     /** Any write to a card of two fields. */
-    Function<Stamp, Cell> any(Random random) {
-        String list = List.of("todo", "doing", "done").get(random.nextInt(3));
+    Function<Stamp, Cell> any(Random random, String... lists) {
+        String list = lists[random.nextInt(lists.length)];
         return switch (random.nextInt(6)) {
             case 0 -> EntryCodec.delete(Optional.empty());
             case 1, 2 -> set(Map.of("list", list, "text", random.nextInt(100)));

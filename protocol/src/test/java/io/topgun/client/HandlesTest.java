@@ -115,6 +115,18 @@ class HandlesTest {
     }
 
     @Test
+    void shouldNotGoOnFromAValueThatAnotherHasDeletedInTheSelectionToWhichItWasMoved() throws Exception {
+        exists(TODO, true, 2);
+        sync();
+        acknowledge(todo.update(KEY, Map.of("list", "doing")));
+        node.write(KEY, ValueCell.remove(Stamp.of(System.currentTimeMillis() + 1, 0, "w")));
+        client.onFrame(List.copyOf(node.changes));
+        LiveMap<Object> done = open("done");
+        var unused = done.update(KEY, Map.of("list", "done"));
+        assertEquals(Optional.empty(), done.get(KEY));
+    }
+
+    @Test
     void shouldShowWhatWasAcknowledgedBeforeTheReleaseWhenItIsLiveAgain() throws Exception {
         exists(TODO, false, 2);
         sync();

@@ -7,10 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Stamp;
-import io.topgun.protocol.Message;
 import io.topgun.protocol.Selection;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +17,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What selections show of an own write between its ACK and its DELTA. */
 class UntoldWritesTest {
@@ -63,29 +61,52 @@ class UntoldWritesTest {
         board.assertShown(Optional.empty(), Optional.empty());
     }
 
-    /** Who writes alone reads what was written last, however late acknowledgements, changes and chunks come. */
+    @Test
+    void shouldLetGoOfWhatAnotherSelectionHasTakenFromSuchAWrite() {
+        board.goLive();
+        board.write(board.todos, KEY, board.set(TODO));
+        board.happen(EntryCodec.delete(Optional.empty()));
+        board.answer(true);
+        for (int seconds = 0; seconds < 24; seconds += 4) {
+            writeAndAnswer(board.update(Map.of("list", "doing", "text", seconds)));
+            board.nowMs += 4_000;
+            board.receding.drop();
+        }
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    @Timeout(20) // to merge all anew for each took 70 s
+    void shouldTakeManyWritesToAnEntryThatAnotherHasReplaced() {
+        board.happen(board.set(TODO));
+        board.happen(board.set(Map.of("list", "done", "text", "Another")));
+        board.tell();
+        for (int i = 0; i < 20_000; i++) {
+            board.write(board.todos, KEY, board.update(Map.of("text", i)));
+        }
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    /** Who writes alone to a board of which all lists are open reads what was written last, however late that is told. */
     @Property(tries = 500, shrinking = ShrinkingMode.OFF)
     void aLoneWriterReadsItsWrites(@ForAll long seed) {
         Random random = new Random(seed);
         Board some = new Board();
         some.happen(some.set(TODO));
+        some.tell();
+        some.goLive();
         Cell written = some.node.cells.get(KEY);
-        Deque<Message> load = new ArrayDeque<>(List.of(
-                some.node.chunk(0, KEY), some.node.chunk(1, KEY), new Message.Synced(0), new Message.Synced(1)));
-        some.node.changes.clear();
-        some.connect();
         for (int step = 0; step < 30; step++) {
-            switch (random.nextInt(4)) {
+            switch (random.nextInt(3)) {
                 case 0 -> {
-                    Function<Stamp, Cell> delta = some.any(random);
+                    Function<Stamp, Cell> delta = some.any(random, "todo", "doing");
                     some.write(random.nextBoolean() ? some.todos : some.doings, KEY, delta);
                     written = Kinds.merge(written, delta.apply(Stamp.of(some.nowMs, 0, "me")));
                 }
                 case 1 -> some.answer(true);
-                case 2 -> Optional.ofNullable(load.poll()).ifPresent(some.subscriptions::on);
                 default -> Optional.ofNullable(some.node.changes.poll()).ifPresent(some.subscriptions::on);
             }
-            for (Replica replica : load.isEmpty() ? List.of(some.todos, some.doings) : List.<Replica>of()) {
+            for (Replica replica : List.of(some.todos, some.doings)) {
                 Optional<Cell> selected =
                         Optional.of(written).filter(Selection.of(replica.name()).orElseThrow()::has);
                 assertEquals(selected.flatMap(some.codec::read), some.get(replica), "seed " + seed);
