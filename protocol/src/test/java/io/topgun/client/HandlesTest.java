@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,8 @@ class HandlesTest {
 
     HandlesTest() throws IOException {
         http.createContext("/entry", exchange -> {
-            byte[] answer = BlockCodec.toBytes(List.of(new Entry("m", KEY, node.cells.get(KEY))));
+            byte[] answer =
+                    BlockCodec.toBytes(List.of(new Entry("m", KEY, Objects.requireNonNull(node.cells.get(KEY)))));
             exchange.sendResponseHeaders(200, answer.length);
             exchange.getResponseBody().write(answer);
             exchange.close();
@@ -93,7 +95,7 @@ class HandlesTest {
     }
 
     private Object atNode() {
-        return codec.read(node.cells.get(KEY)).orElseThrow();
+        return codec.read(Objects.requireNonNull(node.cells.get(KEY))).orElseThrow();
     }
 
     @Test

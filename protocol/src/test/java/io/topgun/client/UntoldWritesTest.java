@@ -10,6 +10,7 @@ import io.topgun.crdt.Stamp;
 import io.topgun.protocol.Selection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
@@ -95,7 +96,7 @@ class UntoldWritesTest {
         some.happen(some.set(TODO));
         some.tell();
         some.goLive();
-        Cell written = some.node.cells.get(KEY);
+        Cell written = Objects.requireNonNull(some.node.cells.get(KEY));
         for (int step = 0; step < 30; step++) {
             switch (random.nextInt(3)) {
                 case 0 -> {
