@@ -151,7 +151,7 @@ final class OpenMap {
         for (Replica replica : replicas) {
             if (replica.isSelection() && receding.shown(replica, key).isPresent()) {
                 receding.keep(replica, key, later);
-            } else if (replica.isSelection() && (replica.isSelected(now) || replica.concerns(key))) {
+            } else if (replica.isSelection() && (replica.expects(now) || replica.concerns(key))) {
                 receding.keep(replica, key, now);
             }
         }

@@ -137,9 +137,14 @@ final class Replica {
         complete = false;
     }
 
-    /** Takes what is shown for confirmed, to be compared if the map is live again. Gives the keys with an overlay. */
+    /**
+     * Takes what is shown for confirmed, to be compared if the map is live again, and gives these keys. Not an entry that was never sent:
+     * its write may have lost.
+     */
     List<String> settle() {
-        List<String> keys = List.copyOf(merged.keySet());
+        List<String> keys = merged.keySet().stream()
+                .filter(key -> confirmedCell(key).isPresent() || cell(key).isEmpty())
+                .toList();
         for (String key : keys) {
             if (!cell(key).equals(confirmedCell(key))) {
                 Slice slice = slice(Partitions.of(key));
@@ -185,7 +190,7 @@ final class Replica {
         return slice(Partitions.of(key)).get(key);
     }
 
-    boolean isSelected(Cell cell) {
+    private boolean isSelected(Cell cell) {
         return selection.isEmpty() || selection.get().has(cell);
     }
 
@@ -212,7 +217,12 @@ final class Replica {
 
     /** Whether others may go on from what it keeps in view: not if it would not hear, or has heard, that the entry is gone. */
     boolean lends(String key, Cell kept) {
-        return !outdone.containsKey(key) && (confirmedCell(key).isPresent() || isSelected(kept));
+        return !outdone.containsKey(key) && (confirmedCell(key).isPresent() || expects(kept));
+    }
+
+    /** Whether it is sent such an object, unless that has lost. Nobody counts on a value so: an update would write all of it back. */
+    boolean expects(Cell cell) {
+        return isSelected(cell) && !(cell instanceof ValueCell);
     }
 
     boolean isSelection() {

@@ -52,7 +52,7 @@ class HandlesTest {
             exchange.close();
         });
         http.start();
-        client.onFrame(List.of(new Message.Store(0, 100, 1)));
+        tell(List.of(new Message.Store(0, 100, 1)));
     }
 
     @AfterEach
@@ -76,8 +76,15 @@ class HandlesTest {
         node.changes.clear();
     }
 
+    private void tell(List<Message> messages) {
+        client.write(sender -> {
+            client.onFrame(messages);
+            return sender;
+        });
+    }
+
     private void sync() {
-        client.onFrame(List.of(node.chunk(0, KEY), node.chunk(1, KEY), new Message.Synced(0), new Message.Synced(1)));
+        tell(List.of(node.chunk(0, KEY), node.chunk(1, KEY), new Message.Synced(0), new Message.Synced(1)));
     }
 
     /** The node takes a write and says so. Its DELTA is still to come. */
@@ -122,10 +129,22 @@ class HandlesTest {
         sync();
         acknowledge(todo.update(KEY, Map.of("list", "doing")));
         node.write(KEY, ValueCell.remove(Stamp.of(System.currentTimeMillis() + 1, 0, "w")));
-        client.onFrame(List.copyOf(node.changes));
+        tell(List.copyOf(node.changes));
         LiveMap<Object> done = open("done");
         var unused = done.update(KEY, Map.of("list", "done"));
         assertEquals(Optional.empty(), done.get(KEY));
+    }
+
+    @Test
+    void shouldNotGoOnFromAValueWhoseMoveHasLostAgainstItsDeletion() throws Exception {
+        exists(TODO, true, 2);
+        sync();
+        CompletableFuture<Level> move = todo.update(KEY, Map.of("list", "doing"));
+        node.write(KEY, ValueCell.remove(Stamp.of(System.currentTimeMillis() + 1, 0, "w")));
+        tell(List.copyOf(node.changes));
+        acknowledge(move);
+        var unused = todo.update(KEY, Map.of("list", "todo"));
+        assertEquals(Optional.empty(), todo.get(KEY));
     }
 
     @Test
@@ -171,7 +190,7 @@ class HandlesTest {
         client.release(todo.name());
         LiveMap<Object> anew = open("todo");
         Message.Snapshot chunk = (Message.Snapshot) node.chunk(0, KEY);
-        client.onFrame(List.of(
+        tell(List.of(
                 new Message.Snapshot(2, chunk.partition(), 0, chunk.seq(), false, chunk.entries(), chunk.frontierMs()),
                 new Message.Synced(2)));
         anew.synced().get(10, TimeUnit.SECONDS);

@@ -77,6 +77,41 @@ class UntoldWritesTest {
     }
 
     @Test
+    void shouldLetGoOfItUnderAMoveThatWaitsForItsAnswer() {
+        board.goLive();
+        board.write(board.todos, KEY, board.set(TODO));
+        board.happen(EntryCodec.delete(Optional.empty()));
+        board.answer(true);
+        board.write(board.todos, KEY, board.update(Map.of("list", "doing")));
+        board.nowMs += 10_000;
+        board.receding.drop();
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldLetGoOfItInASelectionThatIsLetGoOf() {
+        board.goLive();
+        board.write(board.todos, KEY, board.set(TODO));
+        board.happen(EntryCodec.delete(Optional.empty()));
+        board.answer(true);
+        board.map.close(board.todos);
+        board.nowMs += 10_000;
+        board.receding.drop();
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldKeepNothingForASelectionThatIsLetGoOf() {
+        board.happen(board.set(Map.of("list", "todo", "text", "Older")));
+        board.tell();
+        board.goLive();
+        writeAndAnswer(board.set(TODO));
+        board.map.close(board.todos);
+        assertEquals(Optional.empty(), board.receding.shown(board.todos, KEY));
+        assertEquals(Optional.of(TODO), board.get(board.todos));
+    }
+
+    @Test
     @Timeout(20) // to merge all anew for each took 70 s
     void shouldTakeManyWritesToAnEntryThatAnotherHasReplaced() {
         board.happen(board.set(TODO));
