@@ -86,7 +86,10 @@ const SCHEMAS: Schemas = {
     },
   ],
   STORE: [17, { ref: uint, storeId, incarnation: uint }],
-  ACK: [18, { level, runs, rejections: list(rejection), serverMs: time }],
+  ACK: [
+    18,
+    { level, runs, rejections: list(rejection), serverMs: time, overruled: optional(runs) },
+  ],
   SNAPSHOT: [
     19,
     {

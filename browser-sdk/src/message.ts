@@ -112,6 +112,8 @@ export interface Ack {
   readonly runs: readonly number[];
   readonly rejections: readonly OpRejection[];
   readonly serverMs: number;
+  /** Those of `runs` that have lost against another writer, in whole or in part. */
+  readonly overruled?: readonly number[];
 }
 
 export interface Snapshot {

@@ -81,11 +81,22 @@ public sealed interface Message {
     /** Names a store, so that later messages can say {@code ref}. */
     record Store(int ref, long storeId, long incarnation) implements Message {}
 
-    /** Operations that have reached a level, and those that will not. */
-    record Ack(Level level, List<Run> runs, List<Rejection> rejections, long serverMs) implements Message {
+    /**
+     * Operations that have reached a level, and those that will not.
+     *
+     * @param overruled those of {@code runs} that have lost against another writer, in whole or in part
+     */
+    record Ack(Level level, List<Run> runs, List<Rejection> rejections, long serverMs, List<Run> overruled)
+            implements Message {
         public Ack {
             runs = List.copyOf(runs);
             rejections = List.copyOf(rejections);
+            overruled = List.copyOf(overruled);
+        }
+
+        /** Of operations of which none is overruled. */
+        public Ack(Level level, List<Run> runs, List<Rejection> rejections, long serverMs) {
+            this(level, runs, rejections, serverMs, List.of());
         }
     }
 

@@ -76,7 +76,8 @@ final class MessageReader {
             case MessageCodec.PONG -> new Message.Pong(in.natural(), ms());
             case MessageCodec.WELCOME -> welcome();
             case MessageCodec.STORE -> new Message.Store(ref(), in.bytesAsLong(), in.natural());
-            case MessageCodec.ACK -> new Message.Ack(level(), runs(), rejections(), ms());
+            case MessageCodec.ACK ->
+                new Message.Ack(level(), runs(), rejections(), ms(), hasOptional() ? runs() : List.of());
             case MessageCodec.SNAPSHOT ->
                 new Message.Snapshot(
                         in.natural(), partition(), ref(), in.natural(), in.bool(), BlockCodec.read(in), frontier());

@@ -145,7 +145,8 @@ final class MessageWriter {
     }
 
     private void ack(Message.Ack m) {
-        head(MessageCodec.ACK, 4).integer(m.level().id());
+        head(MessageCodec.ACK, m.overruled().isEmpty() ? 4 : 5)
+                .integer(m.level().id());
         runs(m.runs());
         out.array(m.rejections().size());
         for (Rejection rejection : m.rejections()) {
@@ -153,6 +154,9 @@ final class MessageWriter {
             out.text(rejection.code().name()).text(rejection.text());
         }
         out.integer(m.serverMs());
+        if (!m.overruled().isEmpty()) {
+            runs(m.overruled());
+        }
     }
 
     private void snapshot(Message.Snapshot m) {

@@ -71,6 +71,9 @@ final class MessageJson {
                                 .put("code", r.code().name())
                                 .put("text", r.text()));
                 json.put("serverMs", m.serverMs());
+                if (!m.overruled().isEmpty()) {
+                    json.set("overruled", runs(m.overruled()));
+                }
             }
             case Message.Snapshot m -> {
                 json.put("subId", m.subId()).put("partition", m.partition()).put("ref", m.ref());

@@ -46,7 +46,9 @@ record MessageJsonReader(JsonNode json) {
                         in.level("highestLevel"),
                         in.limits());
             case "STORE" -> new Message.Store(in.number("ref"), in.storeId(json.get("storeId")), in.big("incarnation"));
-            case "ACK" -> new Message.Ack(in.level("level"), in.runs(), in.rejections(), in.big("serverMs"));
+            case "ACK" ->
+                new Message.Ack(
+                        in.level("level"), in.runs("runs"), in.rejections(), in.big("serverMs"), in.runs("overruled"));
             case "SNAPSHOT" ->
                 new Message.Snapshot(
                         in.big("subId"),
@@ -145,9 +147,9 @@ record MessageJsonReader(JsonNode json) {
         return buckets;
     }
 
-    private List<Run> runs() {
+    private List<Run> runs(String name) {
         List<Run> runs = new ArrayList<>();
-        JsonNode numbers = json.get("runs");
+        JsonNode numbers = json.path(name);
         for (int i = 0; i < numbers.size(); i += 2) {
             runs.add(new Run(numbers.get(i).longValue(), numbers.get(i + 1).longValue()));
         }
@@ -167,7 +169,7 @@ record MessageJsonReader(JsonNode json) {
     private List<Op> ops() {
         List<Op> ops = new ArrayList<>();
         List<Entry> entries = block();
-        for (Run run : runs()) {
+        for (Run run : runs("runs")) {
             for (long id = run.first(); id < run.first() + run.count(); id++) {
                 Entry entry = entries.get(ops.size());
                 ops.add(new Op(id, entry.map(), entry.key(), entry.cell()));

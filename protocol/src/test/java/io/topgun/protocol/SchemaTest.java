@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SchemaTest {
     /** By version. A later one gets a hash of its own; that of an earlier one changes only where PROTOCOL.md lets a version grow. */
     private static final Map<Integer, String> HASHES =
-            Map.of(3, "794cbd504895921622a1ca86e415f52a60f304fdab97c3563fbe154e6d862a44");
+            Map.of(3, "fa802646277156fc05b113a22715ea6f65f2576a9ac80d8ef19c49404975284d");
 
     @Test
     void shouldHaveTheSchemaOfTheVersion() throws NoSuchAlgorithmException {

@@ -88,6 +88,14 @@ final class VectorMessages {
                         List.of(new Run(0, 1), new Run(40, 6), new Run(145, BIG - 1_000)),
                         rejections(),
                         MS));
+        messages.put(
+                "ack, some overruled",
+                new Message.Ack(
+                        Level.REPLICATED,
+                        List.of(new Run(7, 30)),
+                        List.of(),
+                        MS,
+                        List.of(new Run(7, 2), new Run(30, 1))));
         messages.put("snapshot, last chunk", new Message.Snapshot(1, 270, 0, 12_345, false, List.of(), NOTHING));
         messages.put("snapshot", new Message.Snapshot(1, 3, 1, BIG, true, entries(), NOTHING));
         messages.put("synced", new Message.Synced(1));

@@ -4,6 +4,7 @@ import io.topgun.crdt.Partitions;
 import io.topgun.node.partition.Allowed;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.Submission;
+import io.topgun.node.partition.Verdict;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
@@ -36,9 +37,9 @@ final class OpsInFlight {
      * @param ops how many it had, of so many {@code bytes}
      * @param level of those that were accepted
      */
-    record Frame(int ops, long bytes, List<Run> accepted, List<Rejection> rejections, Level level) {
-        static Frame of(List<Op> ops, long bytes, List<Rejection> rejections, Level level) {
-            return new Frame(ops.size(), bytes, runs(ops, rejections), rejections, level);
+    record Frame(int ops, long bytes, List<Run> accepted, Verdict verdict, Level level) {
+        static Frame of(List<Op> ops, long bytes, Verdict verdict, Level level) {
+            return new Frame(ops.size(), bytes, runs(ops, verdict.refused()), verdict, level);
         }
     }
 
@@ -72,7 +73,7 @@ final class OpsInFlight {
         List<Op> taken = fault.isPresent() ? List.of() : frame.ops();
         ops += frame.ops().size();
         if (taken.isEmpty()) {
-            return Optional.of(Frame.of(frame.ops(), 0, refused, frame.level()));
+            return Optional.of(Frame.of(frame.ops(), 0, Verdict.refusing(refused), frame.level()));
         }
         long size = Apply.bytes(taken);
         bytes += size;
@@ -82,7 +83,7 @@ final class OpsInFlight {
         Submission submission = new Submission(byPartition.size(), frame.level(), done -> {
             grid.bytesInFlight().addAndGet(-heapBytes); // here, as the session may be gone by then
             refused.addAll(done.rejections());
-            whenDone.accept(Frame.of(frame.ops(), size, refused, done.level()));
+            whenDone.accept(Frame.of(frame.ops(), size, new Verdict(refused, done.overruled()), done.level()));
         });
         byPartition.forEach(
                 (partition, some) -> grid.submit(partition, new Apply(some, stampMsMax, allowed, submission)));
@@ -93,7 +94,15 @@ final class OpsInFlight {
     Message.Ack done(Frame frame, long serverMs) {
         ops -= frame.ops();
         bytes -= frame.bytes();
-        return new Message.Ack(frame.level(), frame.accepted(), frame.rejections(), serverMs);
+        Verdict verdict = frame.verdict();
+        return new Message.Ack(frame.level(), frame.accepted(), verdict.refused(), serverMs, runs(verdict.overruled()));
+    }
+
+    private static List<Run> runs(List<Long> ids) {
+        long[] ascending = new long[ids.size()];
+        Arrays.setAll(ascending, ids::get);
+        Arrays.sort(ascending);
+        return Run.of(ascending);
     }
 
     private static List<Run> runs(List<Op> ops, List<Rejection> rejections) {

@@ -267,7 +267,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             goOn(tag, one);
         } else {
             done(tag, one);
-            one.apply.submission().completed(answer.rejections(), answer.level());
+            one.apply.submission().completed(answer.verdict(), answer.level());
         }
     }
 

@@ -63,9 +63,9 @@ final class Admission {
      *
      * @param changes its effects, one entry per key; several where the entries are so large that one would be too much for a reader, who is
      *     sent whole changes
-     * @param refused of each frame: ids of operations are a connection's own
+     * @param verdicts on each frame: ids of operations are a connection's own
      */
-    record Decision(List<List<Entry>> changes, List<List<Rejection>> refused) {
+    record Decision(List<List<Entry>> changes, List<Verdict> verdicts) {
         List<Entry> effects() {
             return changes.stream().flatMap(List::stream).toList();
         }
@@ -111,11 +111,11 @@ final class Admission {
     }
 
     Decision decide(List<Apply> batch) {
-        List<List<Rejection>> refused = new ArrayList<>(batch.size());
+        List<Verdict> verdicts = new ArrayList<>(batch.size());
         for (Apply apply : batch) {
-            refused.add(refused(apply));
+            verdicts.add(verdict(apply));
         }
-        return new Decision(takeChanges(), refused);
+        return new Decision(takeChanges(), verdicts);
     }
 
     private List<List<Entry>> takeChanges() {
@@ -202,13 +202,25 @@ final class Admission {
         }
     }
 
-    private List<Rejection> refused(Apply apply) {
+    private Verdict verdict(Apply apply) {
         List<Rejection> refused = new ArrayList<>(0);
+        List<Long> overruled = new ArrayList<>(0);
         Allowed allowed = apply.allowed().orAt(apply.stampMsMax() - limits.clockAheadMsMax());
         for (Op op : apply.ops()) {
-            decide(op, apply.stampMsMax(), allowed, pending(op.map(), op.key())).ifPresent(refused::add);
+            Pending entry = pending(op.map(), op.key());
+            Optional<Rejection> rejection = decide(op, apply.stampMsMax(), allowed, entry);
+            if (rejection.isPresent()) {
+                refused.add(rejection.get());
+            } else if (isToldAsOverruled(op, allowed, entry.state)) {
+                overruled.add(op.id());
+            }
         }
-        return refused;
+        return new Verdict(refused, overruled);
+    }
+
+    /** Nobody learns what has become of an entry since it is another's. */
+    private static boolean isToldAsOverruled(Op op, Allowed allowed, @Nullable Cell state) {
+        return state != null && Overruled.is(op.delta(), state) && allowed.isToChange(op, state);
     }
 
     @SuppressWarnings("ReferenceEquality") // merge returns the same instance when the other adds nothing

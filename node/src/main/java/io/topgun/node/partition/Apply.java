@@ -83,6 +83,6 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, Allowed allowed, 
         for (Op op : ops) {
             all.add(new Rejection(op.id(), code, text));
         }
-        submission.completed(all, Level.REPLICATED);
+        submission.completed(Verdict.refusing(all), Level.REPLICATED);
     }
 }

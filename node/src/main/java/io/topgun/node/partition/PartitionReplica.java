@@ -5,7 +5,6 @@ import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Prefixes;
-import io.topgun.protocol.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -247,7 +246,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         Turn turn = Turn.of(persisting, state.admission(settings.limits(), isFull), replicator, state);
         Consumer<PartitionState> then = applied -> {
             turn.then().accept(applied);
-            complete(turn.refused());
+            complete(turn.verdicts());
         };
         if (turn.events().isEmpty()) {
             then.accept(state);
@@ -271,11 +270,11 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         });
     }
 
-    private void complete(List<List<Rejection>> refused) {
+    private void complete(List<Verdict> verdicts) {
         List<Apply> done = persisting;
         persisting = List.of();
         for (int i = 0; i < done.size(); i++) {
-            replicator.complete(done.get(i).submission(), refused.get(i));
+            replicator.complete(done.get(i).submission(), verdicts.get(i));
         }
         OptionalLong waitMs = replicator.waitMs();
         if (waitMs.isPresent() && !timers.isTimerActive(WAIT)) {

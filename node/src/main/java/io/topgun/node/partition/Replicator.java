@@ -6,7 +6,6 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
-import io.topgun.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -375,17 +374,17 @@ final class Replicator {
     }
 
     /** Completes a frame's operations, which are in the journal with all that they were judged on, at the level they reach in time. */
-    void complete(Submission submission, List<Rejection> refused) {
+    void complete(Submission submission, Verdict verdict) {
         Followers followers = shipping.followers();
         boolean waits = submission.wanted() == Level.REPLICATED && ports.journaled() == Level.PERSISTED;
         if (!waits || !followers.hasSiblings()) {
-            submission.completed(refused, ports.journaled());
+            submission.completed(verdict, ports.journaled());
             return;
         }
         long deadlineMs = steadyMs.getAsLong() + settings.replicateTimeout().toMillis();
         followers.await(shipping.writtenSeq(), deadlineMs, isReplicated -> {
             ports.replicas().metrics().waited(isReplicated);
-            submission.completed(refused, isReplicated ? Level.REPLICATED : ports.journaled());
+            submission.completed(verdict, isReplicated ? Level.REPLICATED : ports.journaled());
         });
     }
 

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 public final class Submission {
     private final AtomicInteger outstanding;
     private final List<Rejection> rejections = Collections.synchronizedList(new ArrayList<>(0));
+    private final List<Long> overruled = Collections.synchronizedList(new ArrayList<>(0));
     private final AtomicReference<Level> level = new AtomicReference<>(Level.REPLICATED);
     private final Level wanted;
     private final Consumer<Submission> whenDone;
@@ -37,8 +38,9 @@ public final class Submission {
     }
 
     /** One partition is done: what it did not refuse has this level. Called once per partition, from any thread. */
-    public void completed(List<Rejection> refused, Level reached) {
-        rejections.addAll(refused);
+    public void completed(Verdict verdict, Level reached) {
+        rejections.addAll(verdict.refused());
+        overruled.addAll(verdict.overruled());
         level.accumulateAndGet(reached, (a, b) -> a.compareTo(b) < 0 ? a : b);
         if (outstanding.decrementAndGet() == 0) {
             whenDone.accept(this);
@@ -58,5 +60,10 @@ public final class Submission {
     /** What was refused; complete once done. */
     public List<Rejection> rejections() {
         return List.copyOf(rejections);
+    }
+
+    /** The ids of what was taken and {@link Overruled}; complete once done. */
+    public List<Long> overruled() {
+        return List.copyOf(overruled);
     }
 }

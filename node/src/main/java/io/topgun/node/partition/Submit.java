@@ -8,6 +8,7 @@ import io.topgun.protocol.Selection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations that came to another node, for which the level is waited for a while; answered by {@link Submit.Result}.
@@ -42,8 +43,20 @@ public record Submit(
                 replyTo);
     }
 
-    /** What was refused of them, and the level of the rest. */
-    public record Result(long tag, List<Rejection> rejections, Level level) implements ClusterMessage {}
+    /**
+     * What was refused of them, and the level of the rest.
+     *
+     * @param overruled as in a {@link Verdict}; null from a node of an earlier version
+     */
+    public record Result(
+            long tag,
+            List<Rejection> rejections,
+            Level level,
+            @Nullable List<Long> overruled) implements ClusterMessage {
+        public Verdict verdict() {
+            return new Verdict(rejections, overruled == null ? List.of() : overruled);
+        }
+    }
 
     /**
      * The same for an inbox, where they take their place among those of this node's sessions.
@@ -56,7 +69,7 @@ public record Submit(
         waitingBytes.addAndGet(heapBytes);
         Submission submission = new Submission(1, level, done -> {
             waitingBytes.addAndGet(-heapBytes);
-            peers.reply(replyTo, new Result(tag, done.rejections(), done.level()));
+            peers.reply(replyTo, new Result(tag, done.rejections(), done.level(), done.overruled()));
         });
         List<Selection> selections =
                 rows.stream().map(row -> Selection.of(row).orElseThrow()).toList();

@@ -2,7 +2,6 @@ package io.topgun.node.partition;
 
 import io.topgun.protocol.BlockCodec;
 import io.topgun.protocol.Entry;
-import io.topgun.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,10 +11,10 @@ import java.util.function.Consumer;
  * several, and one that waits for the journal waits for it once.
  *
  * @param events to be persisted, all or nothing
- * @param refused of the clients' operations, by frame
+ * @param verdicts on the clients' operations, by frame
  * @param then what to do about the siblings when that is done
  */
-record Turn(List<Event> events, List<List<Rejection>> refused, Consumer<PartitionState> then) {
+record Turn(List<Event> events, List<Verdict> verdicts, Consumer<PartitionState> then) {
 
     /** Decides the siblings' cells first: an operation is then judged by what all others have. */
     static Turn of(List<Apply> batch, Admission admission, Replicator replicator, PartitionState state) {
@@ -29,6 +28,6 @@ record Turn(List<Event> events, List<List<Rejection>> refused, Consumer<Partitio
             // Behind all cells: by the later frontier some of them could no longer be ordered.
             events.add(new Event.FrontierAdvanced(arrived.frontierMs()));
         }
-        return new Turn(replicator.noted(events, state), decision.refused(), arrived.then());
+        return new Turn(replicator.noted(events, state), decision.verdicts(), arrived.then());
     }
 }

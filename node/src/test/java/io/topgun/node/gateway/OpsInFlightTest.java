@@ -16,6 +16,7 @@ import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.node.partition.SharedChunk;
+import io.topgun.node.partition.Verdict;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
@@ -145,9 +146,9 @@ class OpsInFlightTest {
         assertFalse(inFlight.isFull(101));
         assertTrue(bytesInFlight.get() > 0);
         List<Apply> all = List.copyOf(submitted.values());
-        all.subList(1, all.size()).forEach(apply -> apply.submission().completed(List.of(), Level.PERSISTED));
+        all.subList(1, all.size()).forEach(apply -> apply.submission().completed(Verdict.TAKEN, Level.PERSISTED));
         assertEquals(List.of(), done);
-        all.getFirst().submission().completed(List.of(), Level.PERSISTED);
+        all.getFirst().submission().completed(Verdict.TAKEN, Level.PERSISTED);
         assertEquals(new Message.Ack(Level.PERSISTED, List.of(new Run(5, 100)), List.of(), 99), ack());
         assertFalse(inFlight.isFull(1));
         assertEquals(0, bytesInFlight.get());
@@ -161,7 +162,7 @@ class OpsInFlightTest {
             inFlight.submit(frame(List.of(new Op(id, "m", "k", large))), Allowed.ALL, 10);
         }
         assertTrue(inFlight.isFull(1_000));
-        submitted.values().forEach(last -> last.submission().completed(List.of(), Level.PERSISTED));
+        submitted.values().forEach(last -> last.submission().completed(Verdict.TAKEN, Level.PERSISTED));
         ack();
         assertFalse(inFlight.isFull(1_000));
     }
@@ -171,11 +172,24 @@ class OpsInFlightTest {
         inFlight.submit(frame(5, 1), Allowed.ALL, 10);
         WeakReference<Op> op =
                 new WeakReference<>(submitted.values().iterator().next().ops().getFirst());
-        submitted.values().forEach(apply -> apply.submission().completed(List.of(), Level.PERSISTED));
+        submitted.values().forEach(apply -> apply.submission().completed(Verdict.TAKEN, Level.PERSISTED));
         submitted.clear();
         System.gc();
         assertTrue(op.refersTo(null));
         assertEquals(List.of(new Run(5, 1)), ack().runs());
+    }
+
+    @Test
+    void shouldNameWhatIsOverruledInAllPartitionsAmongTheAccepted() {
+        inFlight.submit(frame(List.of(op(9, 1), op(1, 1), op(2, 1), op(5, 1))), Allowed.ALL, 10);
+        for (Apply apply : submitted.values()) {
+            List<Long> overruled =
+                    apply.ops().stream().map(Op::id).filter(id -> id != 5).toList();
+            apply.submission().completed(new Verdict(List.of(), overruled), Level.PERSISTED);
+        }
+        Message.Ack ack = ack();
+        assertEquals(List.of(new Run(9, 1), new Run(1, 2), new Run(5, 1)), ack.runs());
+        assertEquals(List.of(new Run(1, 2), new Run(9, 1)), ack.overruled());
     }
 
     @Test
@@ -187,7 +201,9 @@ class OpsInFlightTest {
                 .values()
                 .forEach(apply -> apply.submission()
                         .completed(
-                                apply.ops().stream().anyMatch(op -> op.id() == 2) ? List.of(stale) : List.of(),
+                                apply.ops().stream().anyMatch(op -> op.id() == 2)
+                                        ? Verdict.refusing(List.of(stale))
+                                        : Verdict.TAKEN,
                                 Level.PERSISTED));
         Message.Ack ack = ack();
         assertEquals(List.of(new Run(1, 1), new Run(5, 1)), ack.runs());

@@ -114,7 +114,8 @@ abstract class PassedWrites {
     }
 
     void answer(Sent to, Level level, Rejection... rejections) {
-        writes.run(new RemoteWrites.Answered(new Submit.Result(to.submit().tag(), List.of(rejections), level)));
+        writes.run(
+                new RemoteWrites.Answered(new Submit.Result(to.submit().tag(), List.of(rejections), level, List.of())));
     }
 
     List<String> to() {

@@ -12,6 +12,7 @@ import io.topgun.node.cluster.Delay;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.CopyingReplica;
 import io.topgun.node.partition.Submission;
+import io.topgun.node.partition.Submit;
 import io.topgun.protocol.CborWriter;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
@@ -32,6 +33,14 @@ class RemoteWritesTest extends PassedWrites {
         assertEquals(Level.PERSISTED, done.getFirst().level());
         assertEquals(List.of(ErrorCode.STALE), codes());
         assertEquals(1, sent.size());
+    }
+
+    @Test
+    void shouldTellWhatItNamesAsOverruled() {
+        send(2);
+        long tag = sent.getFirst().submit().tag();
+        writes.run(new RemoteWrites.Answered(new Submit.Result(tag, List.of(), Level.REPLICATED, List.of(1L))));
+        assertEquals(List.of(1L), done.getFirst().overruled());
     }
 
     @Test

@@ -70,7 +70,9 @@ class AllowedTest {
         if (!decision.effects().isEmpty()) {
             state.apply(Histories.merged(decision.effects()));
         }
-        return decision.refused().getFirst().stream().map(Rejection::code).toList();
+        return decision.verdicts().getFirst().refused().stream()
+                .map(Rejection::code)
+                .toList();
     }
 
     private static final List<ErrorCode> TAKEN = List.of();

@@ -49,7 +49,9 @@ class BoundsTest {
     }
 
     private List<ErrorCode> refused(Op... ops) {
-        return decide(ops).refused().getFirst().stream().map(Rejection::code).toList();
+        return decide(ops).verdicts().getFirst().refused().stream()
+                .map(Rejection::code)
+                .toList();
     }
 
     @Test
@@ -86,7 +88,9 @@ class BoundsTest {
         Admission.Decision decision =
                 state.admission(limits, false).decide(List.of(Histories.frame(List.of(op), Long.MAX_VALUE)));
         decision.effects().forEach(entry -> state.apply(merged(entry.map(), entry.key(), entry.cell())));
-        return decision.refused().getFirst().stream().map(Rejection::code).toList();
+        return decision.verdicts().getFirst().refused().stream()
+                .map(Rejection::code)
+                .toList();
     }
 
     /** As where each user who is there has a field, or a place in a queue: users come and go. */
@@ -154,8 +158,9 @@ class BoundsTest {
         return state
                 .admission(Limits.defaults(), true)
                 .decide(List.of(Histories.frame(List.of(op(1, key, delta)), Long.MAX_VALUE)))
-                .refused()
+                .verdicts()
                 .getFirst()
+                .refused()
                 .stream()
                 .map(Rejection::code)
                 .toList();

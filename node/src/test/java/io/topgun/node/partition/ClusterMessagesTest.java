@@ -174,6 +174,13 @@ class ClusterMessagesTest {
         assertEquals(0, ((Submit) back).nowMs());
     }
 
+    @Test
+    void shouldTakeNothingForOverruledWhenAnEarlierVersionAnswers() throws Exception {
+        Object back =
+                ofEarlierVersion(Submit.Result.class.getName(), fields -> assertNotNull(fields.remove("overruled")));
+        assertEquals(List.of(), ((Submit.Result) back).verdict().overruled());
+    }
+
     /** A message without some of its fields: nodes are upgraded one after the other. */
     private static Object ofEarlierVersion(String type, Consumer<ObjectNode> change) throws Exception {
         Object message = make(Class.forName(type));

@@ -204,6 +204,7 @@ class LargeCellsTest {
         List<Op> ops = IntStream.range(0, 5_000)
                 .mapToObj(i -> new Op(i, "m", "set", delta.apply(i)))
                 .toList();
-        return ops.size() - Histories.decide(state, ops).refused().getFirst().size();
+        return ops.size()
+                - Histories.decide(state, ops).verdicts().getFirst().refused().size();
     }
 }

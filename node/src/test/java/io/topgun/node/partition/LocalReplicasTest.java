@@ -95,9 +95,15 @@ class LocalReplicasTest {
         }
         assertEquals(10, answers.getAllReceived().size());
 
-        replicas.of(0).orElseThrow().inbox().drain(10).getFirst().submission().completed(List.of(), Level.PERSISTED);
+        replicas.of(0)
+                .orElseThrow()
+                .inbox()
+                .drain(10)
+                .getFirst()
+                .submission()
+                .completed(new Verdict(List.of(), List.of(1L)), Level.PERSISTED);
         replicas.deliver(0, submit, Peers.NONE);
 
-        assertEquals(List.of(new Submit.Result(1, List.of(), Level.PERSISTED)), answers.getAllReceived());
+        assertEquals(List.of(new Submit.Result(1, List.of(), Level.PERSISTED, List.of(1L))), answers.getAllReceived());
     }
 }

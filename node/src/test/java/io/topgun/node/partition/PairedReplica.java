@@ -42,7 +42,11 @@ public final class PairedReplica {
 
     /** Whether it would acknowledge a write. */
     public boolean takes(Op op) {
-        return Histories.decide(state, List.of(op)).refused().getFirst().isEmpty();
+        return Histories.decide(state, List.of(op))
+                .verdicts()
+                .getFirst()
+                .refused()
+                .isEmpty();
     }
 
     /** Whether its sibling has written what it has not been shipped. */

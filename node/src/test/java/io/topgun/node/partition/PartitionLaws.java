@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Op;
-import io.topgun.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -131,11 +130,11 @@ final class PartitionLaws {
         Copy unpruned = new Copy();
         for (Histories.Step step : history) {
             if (step instanceof Histories.Step.Batch batch) {
-                List<List<Rejection>> refused =
-                        rules.decide(run.state, frames(batch.ops())).refused();
-                for (int i = 0; i < refused.size(); i++) {
+                List<Verdict> verdicts =
+                        rules.decide(run.state, frames(batch.ops())).verdicts();
+                for (int i = 0; i < verdicts.size(); i++) {
                     Op op = batch.ops().get(i);
-                    if (refused.get(i).isEmpty()) {
+                    if (verdicts.get(i).refused().isEmpty()) {
                         unpruned.merge(List.of(new Entry(op.map(), op.key(), op.delta())));
                     }
                 }

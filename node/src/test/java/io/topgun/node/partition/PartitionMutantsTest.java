@@ -10,7 +10,6 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Op;
-import io.topgun.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -95,16 +94,16 @@ class PartitionMutantsTest {
             Admission.Decision decide(PartitionState state, List<Apply> batch) {
                 Admission.Decision real = super.decide(state, batch);
                 List<Entry> effects = new ArrayList<>(real.effects());
-                List<List<Rejection>> refused = new ArrayList<>(real.refused());
+                List<Verdict> verdicts = new ArrayList<>(real.verdicts());
                 for (int i = 0; i < batch.size(); i++) {
                     Op op = batch.get(i).ops().getFirst();
-                    boolean isStale = refused.get(i).stream().anyMatch(why -> why.code() == ErrorCode.STALE);
+                    boolean isStale = verdicts.get(i).refused().stream().anyMatch(why -> why.code() == ErrorCode.STALE);
                     if (isStale && taken.test(op.delta())) {
                         effects.add(new Entry(op.map(), op.key(), op.delta()));
-                        refused.set(i, List.of());
+                        verdicts.set(i, Verdict.TAKEN);
                     }
                 }
-                return new Admission.Decision(List.of(effects), refused);
+                return new Admission.Decision(List.of(effects), verdicts);
             }
         });
     }

@@ -55,14 +55,16 @@ class PartitionStateTest {
     }
 
     private List<ErrorCode> refused(Op... ops) {
-        return decide(ops).refused().getFirst().stream().map(Rejection::code).toList();
+        return decide(ops).verdicts().getFirst().refused().stream()
+                .map(Rejection::code)
+                .toList();
     }
 
     @Test
     void shouldHaveNoEffectWhenAnOperationAddsNothing() {
         state.apply(merged("m", "k", value(5, 1)));
         Admission.Decision decision = decide(op(1, "k", value(5, 1)), op(2, "k", value(4, 2)));
-        assertEquals(new Admission.Decision(List.of(), List.of(List.of())), decision);
+        assertEquals(new Admission.Decision(List.of(), List.of(Verdict.TAKEN)), decision);
     }
 
     @Test
@@ -107,7 +109,8 @@ class PartitionStateTest {
                         Histories.frame(List.of(op(2, "l", value(12, 1))), 12)));
         assertEquals(
                 List.of(Map.of(2L, ErrorCode.KIND_MISMATCH), Map.of(), Map.of(2L, ErrorCode.FUTURE_STAMP), Map.of()),
-                decision.refused().stream()
+                decision.verdicts().stream()
+                        .map(Verdict::refused)
                         .map(refused -> refused.stream().collect(Collectors.toMap(Rejection::opId, Rejection::code)))
                         .toList());
         assertEquals(List.of(new Entry("m", "k", value(6, 2)), new Entry("m", "l", value(12, 1))), decision.effects());
@@ -148,7 +151,9 @@ class PartitionStateTest {
         Admission.Decision decision =
                 state.admission(Limits.defaults(), false).decide(List.of(Histories.frame(ops, stampMsMax)));
         assertEquals(List.of(), decision.effects());
-        return decision.refused().getFirst().stream().map(Rejection::code).toList();
+        return decision.verdicts().getFirst().refused().stream()
+                .map(Rejection::code)
+                .toList();
     }
 
     @Test
@@ -162,7 +167,7 @@ class PartitionStateTest {
     void shouldRefuseOnlyTheOperationOfAnotherKind() {
         state.apply(merged("m", "k", value(5, 1)));
         Admission.Decision decision = decide(op(7, "k", update(6, "a", ONE)), op(8, "k", value(6, 2)));
-        List<Rejection> refused = decision.refused().getFirst();
+        List<Rejection> refused = decision.verdicts().getFirst().refused();
         assertEquals(1, refused.size());
         assertEquals(7, refused.getFirst().opId());
         assertEquals(ErrorCode.KIND_MISMATCH, refused.getFirst().code());
@@ -174,7 +179,7 @@ class PartitionStateTest {
         state.apply(merged("m", "k", update(5, "a", ONE)));
         assertEquals(List.of(ErrorCode.KIND_MISMATCH), refused(op(1, "k", value(4, 1))), "it is the earlier one");
         Admission.Decision decision = decide(op(1, "k", value(6, 1)), op(2, "k", value(7, 2)));
-        assertEquals(List.of(List.of()), decision.refused());
+        assertEquals(List.of(Verdict.TAKEN), decision.verdicts());
         assertEquals(List.of(new Entry("m", "k", value(7, 2))), decision.effects());
         state.apply(merged("m", "k", value(7, 2)));
         assertEquals(List.of(ErrorCode.KIND_MISMATCH), refused(op(3, "k", update(8, "a", ONE))));

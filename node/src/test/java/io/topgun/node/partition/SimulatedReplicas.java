@@ -230,7 +230,7 @@ final class SimulatedReplicas {
                 }
             }
             Submission submission = new Submission(1, Level.REPLICATED, all -> whenDone.accept(all.level()));
-            replicator.orElseThrow().complete(submission, List.of());
+            replicator.orElseThrow().complete(submission, Verdict.TAKEN);
         }
 
         void write(String key, Cell delta) {

@@ -35,7 +35,7 @@ class TouchTest {
     private List<ErrorCode> refused(Cell... deltas) {
         List<Op> ops =
                 Stream.of(deltas).map(delta -> new Op(1, "m", "k", delta)).toList();
-        return Histories.decide(state, ops).refused().getFirst().stream()
+        return Histories.decide(state, ops).verdicts().getFirst().refused().stream()
                 .map(Rejection::code)
                 .toList();
     }
@@ -108,7 +108,9 @@ class TouchTest {
                 decision.effects().stream().map(Entry::key).toList());
         assertEquals(
                 Collections.nCopies(98, ErrorCode.OVERLOADED),
-                decision.refused().getFirst().stream().map(Rejection::code).toList());
+                decision.verdicts().getFirst().refused().stream()
+                        .map(Rejection::code)
+                        .toList());
     }
 
     @Test
