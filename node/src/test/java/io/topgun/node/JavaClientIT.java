@@ -13,8 +13,13 @@ import io.topgun.client.LiveCounters;
 import io.topgun.client.LiveMap;
 import io.topgun.client.LiveOrMap;
 import io.topgun.client.TopGunClient;
+import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Stamp;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.Op;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -136,6 +141,21 @@ class JavaClientIT {
             await().atMost(PATIENCE).untilAsserted(() -> assertEquals(Set.of("bread"), keys(done)));
             get(all.delete("milk"));
             await().atMost(PATIENCE).untilAsserted(() -> assertEquals(Set.of(), keys(open)));
+        }
+    }
+
+    @Test
+    void shouldShowAWriteInNoSelectionBehindItsAnswerWhenItHasLost() throws Exception {
+        try (NodeProcess node = NodeProcess.start(dir.resolve("1"), "", SMALL);
+                RawPeer ahead = RawPeer.greeted(node.port(), "ahead");
+                TopGunClient bob = TopGunClient.connect(address(node))) {
+            Cell removal = FieldsCell.delete(Stamp.of(System.currentTimeMillis() + 55_000, 0, "ahead"));
+            ahead.send(new Message.Ops(Level.PERSISTED, List.of(new Op(1, "todos", "milk", removal)), List.of()));
+            assertEquals(List.of(), ahead.expect(Message.Ack.class).rejections());
+            LiveMap<Todo> open = bob.getMap("todos", Todo.class, Map.of("done", false));
+            get(open.set("bread", new Todo("Buy bread", false)));
+            get(open.set("milk", new Todo("Buy milk", false)));
+            assertEquals(Set.of("bread"), keys(open));
         }
     }
 

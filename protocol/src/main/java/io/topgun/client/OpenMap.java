@@ -127,14 +127,15 @@ final class OpenMap {
 
     /**
      * The server has a write. What comes of that in a selection only the server can tell, as others may have written too; until it does,
-     * the write is shown.
+     * the write is shown, unless it is known to have lost.
      */
     void confirm(String key, Delta write) {
-        if (hasSelection()) {
+        if (hasSelection() && !write.isOverruled()) {
             keepInView(key, write.cell());
         }
         for (Replica replica : replicas) {
-            if (touchesNothing(replica, key, write, Optional.empty())) {
+            if ((write.isOverruled() && replica.isSelection())
+                    || touchesNothing(replica, key, write, Optional.empty())) {
                 replica.lift(key, write);
                 replica.refresh(key);
             } else {

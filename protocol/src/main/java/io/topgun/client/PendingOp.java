@@ -62,6 +62,8 @@ final class PendingOp implements Replica.Delta {
     int attempts;
     /** It was sent while the object that it updates was still on its way. */
     boolean mayBeEarly;
+
+    boolean isOverruled;
     /** Those that it goes on from: it waits until it is known what became of them. */
     private List<PendingOp> front;
     /** The one in front if this has all that it has. */
@@ -85,6 +87,11 @@ final class PendingOp implements Replica.Delta {
     @Override
     public Cell cell() {
         return cell;
+    }
+
+    @Override
+    public boolean isOverruled() {
+        return isOverruled;
     }
 
     /** The server is going to refuse an object for a key that holds a value, and to be sent it as one. */

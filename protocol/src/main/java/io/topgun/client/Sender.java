@@ -211,6 +211,7 @@ final class Sender {
     }
 
     void onAck(Message.Ack ack, long nowMs) {
+        ack.overruled().forEach(run -> outbox.inFlight(run).forEach(op -> op.isOverruled = true));
         accept(ack.runs().stream().flatMap(run -> outbox.inFlight(run).stream()).toList(), ack.level(), nowMs);
         List<PendingOp> untaken = new ArrayList<>();
         List<PendingOp> asValues = new ArrayList<>();

@@ -85,6 +85,11 @@ final class Board {
 
     /** The node takes, or refuses, what the client sends. What changes by that is told later. */
     void answer(boolean takes) {
+        answer(takes, false);
+    }
+
+    /** The same where it may say that what it takes has lost. */
+    void answer(boolean takes, boolean overrules) {
         sender.wake(nowMs + 60_000); // an update that was refused beside its object is sent again
         sender.nextFrame().map(frame -> ((Message.Ops) frame).ops()).ifPresent(ops -> {
             List<Run> taken = takes ? Run.of(ops.stream().mapToLong(Op::id).toArray()) : List.of();
@@ -99,7 +104,7 @@ final class Board {
                     node.write(op.key(), op.delta());
                 }
             }
-            sender.onAck(new Message.Ack(Level.PERSISTED, taken, refused, nowMs), nowMs);
+            sender.onAck(new Message.Ack(Level.PERSISTED, taken, refused, nowMs, overrules ? taken : List.of()), nowMs);
         });
     }
 
