@@ -55,7 +55,7 @@ export class CborWriter {
   }
 
   /** One of 64 bits that `integer` does not take. */
-  bigint(value: bigint): void {
+  #bigint(value: bigint): void {
     this.#room(9);
     this.#bytes[this.#at] = value < 0n ? 0x3b : 0x1b;
     this.#view.setBigUint64(this.#at + 1, value < 0n ? -1n - value : value);
@@ -98,7 +98,7 @@ export class CborWriter {
     if (typeof value === 'string') this.text(value);
     else if (typeof value === 'number') this.number(value);
     else if (typeof value === 'boolean') this.boolean(value);
-    else if (typeof value === 'bigint') this.bigint(value);
+    else if (typeof value === 'bigint') this.#bigint(value);
     else if (value === null) this.null();
     else if (value instanceof Uint8Array) this.bytes(value);
     else if (isArray(value)) {

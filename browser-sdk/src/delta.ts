@@ -30,6 +30,8 @@ export interface PendingDelta {
   readonly isAdopted?: boolean;
   /** Some node has it. */
   readonly isTaken?: boolean;
+  /** That node has a write of somebody else that outdoes all or some of it. */
+  readonly isOverruled?: boolean | undefined;
 }
 
 /*

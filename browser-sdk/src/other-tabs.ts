@@ -12,6 +12,7 @@ import { BORROWED_MS } from './strays.ts';
 
 interface Settled extends OpName {
   readonly isConfirmed: boolean;
+  readonly isOverruled?: boolean | undefined;
 }
 
 /** What one tab tells the others. Earlier versions pass over fields that they do not know; any other change needs a channel of another name. */
@@ -93,7 +94,7 @@ export class OtherTabs {
     if (!this.#told.delete(keyOf(op.name))) return;
     this.#drop(op.name, isConfirmed);
     if (isConfirmed) this.#keep(op);
-    if (this.#settled.push({ ...op.name, isConfirmed }) > 1) return;
+    if (this.#settled.push({ ...op.name, isConfirmed, isOverruled: op.isOverruled }) > 1) return;
     queueMicrotask(() => this.#say({ settled: this.#settled.splice(0) }));
   }
 
@@ -186,12 +187,13 @@ export class OtherTabs {
     for (const name of names) this.#drop(name, false);
   }
 
-  #drop(name: OpName, isConfirmed: boolean): void {
+  #drop(name: Omit<Settled, 'isConfirmed'>, isConfirmed: boolean): void {
     const key = keyOf(name);
     const op = this.#shown.get(key);
     if (!op) return;
     this.#shown.delete(key);
     this.bases.remove(op);
+    op.isOverruled = name.isOverruled;
     if (isConfirmed) this.#keep(op);
     for (const replica of this.#settings.replicasOf(op.map)) removeFrom(replica, op, isConfirmed);
   }

@@ -21,16 +21,17 @@ export interface PendingOp extends Omit<NewOp, 'cell' | 'stamp'> {
   /** `accepted`: taken, below the level wanted; to be sent again later, or to a server that can do better. */
   state: 'saving' | 'unsent' | 'in-flight' | 'postponed' | 'accepted';
   /** Once it is stored it is postponed, as the server refused it a moment ago. */
-  backsOff: boolean;
+  backsOff?: boolean;
   /** It was sent, or may have been before it was taken over, and the server has not said that it did not take it. */
   mayBeTaken: boolean;
   /** Some node has taken it, whatever another one says of it. */
   isTaken?: boolean;
+  isOverruled?: boolean | undefined;
   /** It was sent while the object that it updates was still on its way. */
   mayBeEarly?: boolean;
   attempts: number;
   /** The server has it at the level wanted, and no slice that is stored. */
-  isDone: boolean;
+  isDone?: boolean;
   readonly isAdopted: boolean;
   /** Made by reading: nobody need know if it is refused. */
   readonly isQuiet: boolean;

@@ -11,7 +11,6 @@ import { Listeners } from './listeners.ts';
 import { MAP_KINDS, type MapKind } from './map-kind.ts';
 import { Part } from './part.ts';
 import { PARTITIONS, partitionOf } from './partition.ts';
-import { PartitionSet } from './partition-set.ts';
 import { mapOf, wantedOf } from './selection.ts';
 import { Slice } from './slice.ts';
 import { UnreadFields } from './unread-fields.ts';
@@ -31,7 +30,7 @@ export class Replica {
   readonly part: Part | undefined;
   readonly slices: readonly Slice[] = Array.from({ length: PARTITIONS }, () => new Slice());
   /** Partitions with cells that are not saved. */
-  readonly dirty: PartitionSet = new PartitionSet();
+  readonly dirty: Set<number> = new Set();
   /** What this page has added last to each counter, unless it was refused. A cell may have less of its share. */
   readonly counted: Map<string, PendingDelta> = new Map();
   readonly expiries: Expiries = new Expiries();
@@ -146,7 +145,8 @@ export class Replica {
   }
 
   /** A write was confirmed (then its cell is merged for good), rejected, or stamped again. */
-  removePending(key: string, delta: PendingDelta, isConfirmed: boolean): void {
+  removePending(key: string, delta: PendingDelta, isTaken: boolean): void {
+    const isConfirmed = isTaken && this.keeps(delta);
     if (!this.lift(key, delta) && !isConfirmed) return;
     const partition = partitionOf(key);
     const slice = this.slices[partition] as Slice;
@@ -160,6 +160,11 @@ export class Replica {
     if (!isMerged) this.#overlay(partition, key);
     this.#changedFrom(partition, key, before);
     if (!prune(delta.cell, slice.prunedMs)) this.prune(partition, slice.prunedMs); // as the server has, at once
+  }
+
+  /** Whether it shows on what the server has taken. A selection is told what is left of a write that has lost only if that is selected. */
+  keeps(delta: PendingDelta): boolean {
+    return !(this.part && delta.isOverruled);
   }
 
   /** Takes back all that is not confirmed: at once, as one by one each would have its key's others merged anew. */

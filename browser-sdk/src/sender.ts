@@ -175,6 +175,7 @@ export class Sender {
   }
 
   onAck(ack: Ack): void {
+    for (const op of this.outbox.inFlightIn(ack.overruled ?? [])) op.isOverruled = true;
     const accepted = this.outbox.inFlightIn(ack.runs);
     this.#accepted([...accepted, ...contained(accepted, this.outbox.all())], ack.level);
     const untaken: PendingOp[] = [];

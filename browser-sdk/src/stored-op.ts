@@ -11,7 +11,7 @@ import type { StoredOp } from './store.ts';
 /* Between the outbox and its records in a store. */
 
 export function storedOf(op: PendingOp): StoredOp {
-  const { name, map, key, bytes, at, by, isDone, isQuiet } = op;
+  const { name, map, key, bytes, at, by, isDone, isQuiet, isOverruled } = op;
   return {
     ...name,
     map,
@@ -21,32 +21,29 @@ export function storedOf(op: PendingOp): StoredOp {
     ...(by !== 0 && { by }),
     ...(isDone && { isDone }),
     ...(isQuiet && { isQuiet }),
+    ...(isOverruled && { isOverruled }),
   };
 }
 
 /** An operation of an earlier page or another tab under an id of this one, or why it cannot be read. */
 export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
-  const { writer, map, key, at, by = 0, isDone = false, isQuiet = false } = stored;
+  const { writer } = stored;
   try {
     const [, cell] = decodeCanonical(new CborReader(stored.cell, KEPT_LIMITS));
     const server: Deferred<ServerResult> = new Deferred();
     return {
+      by: 0,
+      isQuiet: false,
+      ...stored,
       id,
       name: { writer, id: stored.id },
-      map,
-      key,
       cell,
       stamp: stampOfDelta(cell, writer),
-      by,
       bytes: stored.cell,
-      at,
       state: 'saving',
-      backsOff: false,
       mayBeTaken: true,
       attempts: 0,
-      isDone,
       isAdopted: true,
-      isQuiet,
       server: server.promise,
       settleLocal: () => {},
       settleServer: server.resolve,

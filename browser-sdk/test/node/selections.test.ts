@@ -1,6 +1,12 @@
 import { afterEach, describe, expect, inject, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { type ClientOptions, type LiveMap, MemoryStore, TopGunClient } from '../../src/index.ts';
+import {
+  type ClientOptions,
+  type LiveMap,
+  MemoryStore,
+  TopGunClient,
+  type Write,
+} from '../../src/index.ts';
 import { until } from '../support/until.ts';
 
 interface Card {
@@ -74,6 +80,30 @@ describe('a selection of a map', () => {
     expect(keysOf(after)).toBe('a,b,c');
     await after.synced;
     expect(keysOf(after)).toBe('c,d');
+  });
+
+  it.each<[string, (cards: LiveMap<Card>) => Write]>([
+    ['moved it later', (cards) => cards.update('a', { list: 'done' })],
+    ['set it anew', (cards) => cards.set('a', { list: 'done', text: 'bread' })],
+    ['removed it', (cards) => cards.delete('a')],
+  ])('shows an own move no longer than until its answer where another has %s', async (_, other) => {
+    const name = freshMap();
+    const cards = connect().getMap<Card>(name);
+    await cards.set('a', { list: 'todo', text: 'milk' }).server;
+    const client = connect();
+    const todo = client.getMap<Card>(name, { where: { list: 'todo' } });
+    const doing = client.getMap<Card>(name, { where: { list: 'doing' } });
+    await Promise.all([todo.synced, doing.synced]);
+    client.connection.pause();
+    const moved = todo.update('a', { list: 'doing', text: 'oat milk' });
+    const movedMs = Date.now();
+    await until('it is later by any clock here', () => Date.now() > movedMs + 100);
+    await other(cards).server;
+    expect(keysOf(doing)).toBe('a');
+    client.connection.resume();
+    expect((await moved.server).ok).toBe(true);
+    expect([keysOf(doing), doing.size]).toEqual(['', 0]);
+    await until('it has left the other one, too', () => todo.size === 0);
   });
 
   it('is what a filter finds in the map, whatever two people move at a time', async () => {
