@@ -68,7 +68,7 @@ public final class Follower {
     public void onAnswer(Op op, boolean isTaken) {
         Replica.Delta delta = Objects.requireNonNull(unconfirmed.remove(op));
         if (isTaken) {
-            map.confirm(op.key(), delta);
+            map.confirm(op.key(), delta, false);
         } else {
             map.lift(op.key(), delta);
             map.refresh(op.key());

@@ -127,15 +127,15 @@ final class OpenMap {
 
     /**
      * The server has a write. What comes of that in a selection only the server can tell, as others may have written too; until it does,
-     * the write is shown, unless it is known to have lost.
+     * the write is shown. But one that is overruled brings no entry into a selection, which would never be told that it has not:
+     * it is gone from there once the key is refreshed.
      */
-    void confirm(String key, Delta write) {
-        if (hasSelection() && !write.isOverruled()) {
-            keepInView(key, write.cell());
+    void confirm(String key, Delta write, boolean isOverruled) {
+        if (hasSelection()) {
+            keepInView(key, write.cell(), isOverruled);
         }
         for (Replica replica : replicas) {
-            if ((write.isOverruled() && replica.isSelection())
-                    || touchesNothing(replica, key, write, Optional.empty())) {
+            if (touchesNothing(replica, key, write, Optional.empty())) {
                 replica.lift(key, write);
                 replica.refresh(key);
             } else {
@@ -145,17 +145,25 @@ final class OpenMap {
     }
 
     /** Also in a selection that a later write takes the entry out of: the DELTA of this one would bring it in for a moment. */
-    private void keepInView(String key, Cell delta) {
+    private void keepInView(String key, Cell delta, boolean isOverruled) {
         Cell now = known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
         // Earlier writes go in their time: or who writes on would be shown for good what has lost.
         Cell later = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
         for (Replica replica : replicas) {
-            if (replica.isSelection() && receding.shown(replica, key).isPresent()) {
-                receding.keep(replica, key, later);
-            } else if (replica.isSelection() && (replica.expects(now) || replica.concerns(key))) {
-                receding.keep(replica, key, now);
+            if (!replica.isSelection() || (isOverruled && enters(replica, key, now))) {
+                continue;
+            }
+            if (receding.shown(replica, key).isPresent()) {
+                receding.keep(replica, key, later, isOverruled);
+            } else if (replica.expects(now) || replica.concerns(key)) {
+                receding.keep(replica, key, now, isOverruled);
             }
         }
+    }
+
+    /** Whether a selection that was not sent an entry shows it, or would as it is now. */
+    private static boolean enters(Replica selection, String key, Cell now) {
+        return selection.confirmedCell(key).isEmpty() && (selection.concerns(key) || selection.expects(now));
     }
 
     private boolean hasSelection() {
@@ -215,6 +223,9 @@ final class OpenMap {
 
     /** The confirmed cell of a key is another one in some replica: those that lack it may show what is written to it. */
     void onReplaced(Replica where, String key, Optional<Cell> before, Optional<Cell> after) {
+        if (where.isSelection() && after.isEmpty()) {
+            receding.forgetOverruled(where, key); // a comparison does not tell the stamp of what has outdone it
+        }
         for (Replica other : replicas) {
             if (other != where && other.isBorrowing(key)) {
                 Optional<Cell> kept = receding.shown(where, key);

@@ -62,7 +62,7 @@ final class PendingOp implements Replica.Delta {
     int attempts;
     /** It was sent while the object that it updates was still on its way. */
     boolean mayBeEarly;
-
+    /** A server has it, and a write of somebody else that outdoes all or some of it. */
     boolean isOverruled;
     /** Those that it goes on from: it waits until it is known what became of them. */
     private List<PendingOp> front;
@@ -87,11 +87,6 @@ final class PendingOp implements Replica.Delta {
     @Override
     public Cell cell() {
         return cell;
-    }
-
-    @Override
-    public boolean isOverruled() {
-        return isOverruled;
     }
 
     /** The server is going to refuse an object for a key that holds a value, and to be sent it as one. */

@@ -33,10 +33,12 @@ final class Receding {
 
     private static final class Shown implements Replica.Delta {
         final Cell cell;
+        final boolean isOverruled;
         long untilMs;
 
-        Shown(Cell cell, long untilMs) {
+        Shown(Cell cell, boolean isOverruled, long untilMs) {
             this.cell = cell;
+            this.isOverruled = isOverruled;
             this.untilMs = untilMs;
         }
 
@@ -57,7 +59,7 @@ final class Receding {
             boolean stays = after.map(cell -> Cells.contains(cell, before)).orElse(replica.isSelection());
             // What is so old the server may have removed and forgotten, but for what was counted.
             if (!stays && (before.newestMs() > frontierMs || before instanceof CounterCell)) {
-                keep(replica, key, before);
+                keep(replica, key, before, false);
             }
         };
     }
@@ -66,13 +68,17 @@ final class Receding {
     void showAhead(Replica replica, String key, Cell cell) {
         if (!replica.cell(key).map(own -> Cells.contains(own, cell)).orElse(false)) {
             replica.observe(cell);
-            keep(replica, key, cell);
+            keep(replica, key, cell, false);
         }
     }
 
-    /** Keeps in view what a server has, and is expected to send to this replica; in place of what it holds, as each may be a whole entry. */
-    void keep(Replica replica, String key, Cell cell) {
-        Shown shown = new Shown(cell, elapsedMs.getAsLong() + SHOWN_FOR_MS);
+    /**
+     * Keeps in view what a server has, and is expected to send to this replica; in place of what it holds, as each may be a whole entry.
+     *
+     * @param isOverruled whether it has something later, too
+     */
+    void keep(Replica replica, String key, Cell cell, boolean isOverruled) {
+        Shown shown = new Shown(cell, isOverruled, elapsedMs.getAsLong() + SHOWN_FOR_MS);
         replica.lay(key, shown);
         Entry entry = new Entry(replica, key);
         merged.merge(entry, cell, Kinds::merge);
@@ -98,6 +104,14 @@ final class Receding {
         merged.remove(entry);
         Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
         replica.refresh(key);
+    }
+
+    /** The same if the last of that is overruled. */
+    void forgetOverruled(Replica replica, String key) {
+        Deque<Shown> ofEntry = all.isEmpty() ? null : all.get(new Entry(replica, key));
+        if (ofEntry != null && ofEntry.getFirst().isOverruled) {
+            forget(replica, key);
+        }
     }
 
     /** Whether changes wait at the server. */

@@ -51,11 +51,6 @@ final class Replica {
     interface Delta {
         Cell cell();
 
-        /** Whether a server has it, and a write of somebody else that outdoes all or some of it. */
-        default boolean isOverruled() {
-            return false;
-        }
-
         /** What it will come to where its key holds a value. */
         default Cell asValue() {
             return cell();

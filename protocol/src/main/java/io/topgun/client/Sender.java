@@ -269,6 +269,7 @@ final class Sender {
         }
         if (reached.compareTo(level) >= 0) {
             ops.forEach(op -> confirm(op, reached));
+            refresh(ops.stream().filter(op -> op.isOverruled).toList());
         } else if (canReachLevel() && !ops.isEmpty()) {
             outbox.hold(ops, State.ACCEPTED, nowMs + BackOff.repeatMs(attempt(ops), random.nextDouble()));
         } else {
@@ -309,7 +310,7 @@ final class Sender {
 
     private void confirm(PendingOp op, Level reached) {
         clock.observe(op.cell());
-        op.replica.map().confirm(op.key, op);
+        op.replica.map().confirm(op.key, op, op.isOverruled);
         op.settle(turns, result -> result.complete(reached));
         remove(op); // last: if any of that fails it is sent, and confirmed, again
     }

@@ -13,11 +13,13 @@ import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
 import io.topgun.protocol.Selection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.logging.Logger;
 
 /** A client with two lists of a map and the node that serves it, which hear of each other only when they are told to. */
@@ -85,11 +87,11 @@ final class Board {
 
     /** The node takes, or refuses, what the client sends. What changes by that is told later. */
     void answer(boolean takes) {
-        answer(takes, false);
+        answer(takes, op -> false);
     }
 
-    /** The same where it may say that what it takes has lost. */
-    void answer(boolean takes, boolean overrules) {
+    /** The same where it tells which have lost, of each once it has taken it. */
+    void answer(boolean takes, Predicate<Op> isOverruled) {
         sender.wake(nowMs + 60_000); // an update that was refused beside its object is sent again
         sender.nextFrame().map(frame -> ((Message.Ops) frame).ops()).ifPresent(ops -> {
             List<Run> taken = takes ? Run.of(ops.stream().mapToLong(Op::id).toArray()) : List.of();
@@ -98,13 +100,17 @@ final class Board {
                     : ops.stream()
                             .map(op -> new Rejection(op.id(), ErrorCode.FORBIDDEN, "why"))
                             .toList();
+            List<Run> overruled = new ArrayList<>();
             for (Op op : ops) {
                 assertEquals("todos", op.map());
                 if (takes) {
                     node.write(op.key(), op.delta());
+                    if (isOverruled.test(op)) {
+                        overruled.add(new Run(op.id(), 1));
+                    }
                 }
             }
-            sender.onAck(new Message.Ack(Level.PERSISTED, taken, refused, nowMs, overrules ? taken : List.of()), nowMs);
+            sender.onAck(new Message.Ack(Level.PERSISTED, taken, refused, nowMs, overruled), nowMs);
         });
     }
 

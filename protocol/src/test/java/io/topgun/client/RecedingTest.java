@@ -135,7 +135,7 @@ class RecedingTest {
     }
 
     private WeakReference<Cell> keep(Cell cell) {
-        receding.keep(replica, KEY, cell);
+        receding.keep(replica, KEY, cell, false);
         return new WeakReference<>(cell);
     }
 }

@@ -148,7 +148,7 @@ class ReplicaTest {
         Pending touch = new Pending(EntryCodec.touch(idle, nowMs));
         replica.map().lay(KEY, touch);
         assertEquals(Optional.empty(), replica.cell(KEY));
-        replica.map().confirm(KEY, touch);
+        replica.map().confirm(KEY, touch, false);
         assertEquals(Optional.empty(), replica.cell(KEY));
     }
 

@@ -290,7 +290,7 @@ class SelectionsTest {
             switch (random.nextInt(8)) {
                 case 0, 1 -> some.happen(KEY, some.any(random, "todo", "doing", "done"), random.nextInt(5));
                 case 2, 3 -> some.write(replica, KEY, some.any(random, "todo", "doing", "done"));
-                case 4 -> some.answer(random.nextInt(4) > 0);
+                case 4 -> some.answer(random.nextInt(4) > 0, op -> random.nextInt(3) == 0);
                 case 5 -> Optional.ofNullable(chunks.poll()).ifPresent(some.subscriptions::on);
                 default -> Optional.ofNullable(some.node.changes.poll()).ifPresent(some.subscriptions::on);
             }

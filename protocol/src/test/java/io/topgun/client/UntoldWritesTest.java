@@ -5,14 +5,8 @@ import static io.topgun.client.Board.TODO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.crdt.Cell;
-import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Stamp;
-import io.topgun.crdt.ValueCell;
-import io.topgun.protocol.Level;
-import io.topgun.protocol.Message;
-import io.topgun.protocol.ObjectValues;
-import io.topgun.protocol.Run;
 import io.topgun.protocol.Selection;
 import java.util.List;
 import java.util.Map;
@@ -51,55 +45,6 @@ class UntoldWritesTest {
         board.happen(EntryCodec.delete(Optional.empty()));
         board.tell();
         board.write(board.todos, KEY, board.update(Map.of("list", "doing")));
-        board.assertShown(Optional.empty(), Optional.empty());
-    }
-
-    @Test
-    void shouldLetGoOfAMoveAtOnceWhenItIsOverruled() {
-        board.happen(board.set(TODO));
-        board.tell();
-        board.goLive();
-        board.write(board.todos, KEY, board.update(Map.of("list", "doing")));
-        board.happen(board.update(Map.of("list", "done")));
-        board.answer(true, true);
-        board.assertShown(Optional.of(TODO), Optional.empty());
-        board.tell();
-        board.assertShown(Optional.empty(), Optional.empty());
-    }
-
-    @Test
-    void shouldLetGoOfItFromUnderALaterWriteThatStillWaits() {
-        board.goLive();
-        board.write(board.todos, KEY, board.set(TODO));
-        List<Run> sent = List.of(new Run(board.sender.waiting().iterator().next().id, 1));
-        var unused = board.sender.nextFrame();
-        board.write(board.todos, KEY, board.update(Map.of("text", "Oat milk")));
-        board.sender.onAck(new Message.Ack(Level.PERSISTED, sent, List.of(), board.nowMs, sent), board.nowMs);
-        board.assertShown(Optional.empty(), Optional.empty());
-    }
-
-    /** An update of an object that is kept as a value writes all of it. */
-    @Test
-    void shouldHaveNoValueToWriteBackThatIsOverruled() {
-        Function<Stamp, Cell> value =
-                stamp -> ObjectValues.toValue((FieldsCell) board.set(TODO).apply(stamp));
-        board.happen(value);
-        board.tell();
-        board.goLive();
-        board.write(board.todos, KEY, value);
-        board.happen(ValueCell::remove);
-        board.answer(true, true);
-        board.tell();
-        assertEquals(Optional.empty(), board.doings.known(KEY).filter(cell -> cell.isVisible(board.nowMs)));
-    }
-
-    @Test
-    void shouldKeepItInTheWholeMapUntilWhatHasOverruledItIsThere() {
-        Replica all = board.map.open("todos", board.clock, board.turns);
-        board.goLive();
-        board.write(all, KEY, board.set(TODO));
-        board.answer(true, true);
-        assertEquals(Optional.of(TODO), board.get(all));
         board.assertShown(Optional.empty(), Optional.empty());
     }
 

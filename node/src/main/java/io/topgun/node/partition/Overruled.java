@@ -10,8 +10,6 @@ import java.util.Objects;
 /**
  * Whether a write has lost against another writer, in whole or in part. Its client has to be told: the selection that it would have
  * brought the entry into hears of no change.
- *
- * <p>By stamps alone, or who may write a map and not read it could ask what an entry holds.
  */
 final class Overruled {
     private Overruled() {}

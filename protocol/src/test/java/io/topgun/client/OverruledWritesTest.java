@@ -1,0 +1,132 @@
+package io.topgun.client;
+
+import static io.topgun.client.Board.DOING;
+import static io.topgun.client.Board.KEY;
+import static io.topgun.client.Board.TODO;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Partitions;
+import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.ObjectValues;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** What selections show of an own write that its ACK names as overruled. */
+class OverruledWritesTest {
+    private static final Map<String, Object> OAT = Map.of("list", "todo", "text", "Oat milk");
+
+    private final Board board = new Board();
+
+    private void begin(Function<Stamp, Cell> card) {
+        board.happen(card);
+        board.tell();
+        board.goLive();
+    }
+
+    private Function<Stamp, Cell> asValue(Map<String, Object> object) {
+        return board.set(object).andThen(cell -> ObjectValues.toValue((FieldsCell) cell));
+    }
+
+    private void write(Function<Stamp, Cell> delta, boolean isOverruled) {
+        board.write(board.todos, KEY, delta);
+        board.answer(true, op -> isOverruled);
+    }
+
+    /** As a repair does. */
+    private void compareAway() {
+        board.todos.slice(Partitions.of(KEY)).remove(KEY);
+    }
+
+    @Test
+    void shouldBringItsEntryIntoNoSelection() {
+        begin(board.set(TODO));
+        write(board.update(Map.of("list", "doing")), true);
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldBringNoNewEntryInEither() {
+        board.goLive();
+        write(board.set(TODO), true);
+        board.assertShown(Optional.empty(), Optional.empty());
+        write(asValue(TODO), true);
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldNotBringItInWithALaterWriteThatStands() {
+        begin(board.set(TODO));
+        board.write(board.todos, KEY, board.update(Map.of("list", "doing")));
+        board.happen(board.update(Map.of("list", "done")));
+        board.answer(true, op -> true);
+        write(board.update(Map.of("text", "Oat milk")), false);
+        board.tell();
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldShowTheMoveThatIsMadeAgain() {
+        begin(board.set(TODO));
+        write(board.update(Map.of("list", "doing")), true);
+        write(board.update(Map.of("list", "doing")), false);
+        board.assertShown(Optional.empty(), Optional.of(DOING));
+    }
+
+    @Test
+    void shouldStillOutdoAnOwnMoveBeforeIt() {
+        begin(board.set(TODO));
+        write(board.update(Map.of("list", "doing")), false);
+        write(board.update(Map.of("list", "done", "text", "Oat milk")), true);
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    /** An update of an object that is kept as a value would write that back. */
+    @Test
+    void shouldBringBackNothingOlder() {
+        begin(asValue(TODO));
+        write(asValue(OAT), true);
+        board.assertShown(Optional.of(OAT), Optional.empty());
+        write(ValueCell::remove, true);
+        assertEquals(Optional.empty(), board.todos.known(KEY).filter(cell -> cell.isVisible(board.nowMs)));
+    }
+
+    @Test
+    void shouldGoWithItsEntryWhenAComparisonTakesThatAway() {
+        begin(asValue(TODO));
+        write(asValue(OAT), true);
+        compareAway();
+        assertEquals(Optional.empty(), board.todos.known(KEY));
+    }
+
+    @Test
+    void shouldTakeNoLaterWriteWithItThatStands() {
+        begin(asValue(TODO));
+        write(asValue(TODO), true);
+        write(asValue(OAT), false);
+        compareAway();
+        board.assertShown(Optional.of(OAT), Optional.empty());
+    }
+
+    @Test
+    void shouldNotStayOverAnEarlierWriteThatIsKeptInView() {
+        begin(board.set(TODO));
+        write(EntryCodec.delete(Optional.empty()), false);
+        board.tell();
+        write(board.set(TODO), true);
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldStayInTheWholeMapUntilWhatHasOutdoneItIsThere() {
+        Replica all = board.map.open("todos", board.clock, board.turns);
+        board.goLive();
+        write(board.set(TODO), true);
+        assertEquals(Optional.of(TODO), board.get(all));
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+}
