@@ -1,7 +1,7 @@
 /** A promise that is resolved from outside. */
 export class Deferred<T = void> {
   readonly promise: Promise<T>;
-  resolve: (value: T | Promise<T>) => void = () => {};
+  declare resolve: (value: T | Promise<T>) => void;
 
   constructor() {
     this.promise = new Promise((resolve) => {

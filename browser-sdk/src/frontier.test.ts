@@ -209,7 +209,7 @@ describe('the frontier of a partition', () => {
     const share = { stamp: { ms: 5, counter: 0, writer: 'w' }, plus: 3, minus: 1 };
     const cell = counterCell(null, [share]);
     subscriptions.handle(snapshot(1, { map: 'likes', key: KEY, cell }));
-    counters.subscribe(({ changes }) => told.push(...changes));
+    counters.listeners.subscribe(({ changes }) => told.push(...changes));
     counters.notify();
     subscriptions.handle(frontier(5 + SHARE_MS));
     counters.notify();

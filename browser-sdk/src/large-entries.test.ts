@@ -179,6 +179,19 @@ describe('what waits for the server is not merged anew', () => {
     expect(callsOf(merge)).toBeLessThan(10 * WRITES);
   });
 
+  it('for each write that is overruled', async () => {
+    peer.script = (message) =>
+      message.type === 'OPS' ? [{ ...peer.ack(message), overruled: message.runs }] : null;
+    const tab = openOfflineTab();
+    const done = tab.getMap<object>('notes', { where: { list: 'done' } });
+    await done.loaded;
+    const last = type(done);
+    tab.connection.resume();
+    await last.server;
+    expect(done.size).toBe(0);
+    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+  });
+
   it('for each write whose place a later one takes', async () => {
     const tab = openOfflineTab();
     const map = tab.getMap<number>('numbers');

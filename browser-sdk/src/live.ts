@@ -30,6 +30,6 @@ export function live<V, M extends object>(replica: () => Replica, own: M): M & L
     isPending: (key: string) => replica().isPending(key),
     onWrite: (listener) => replica().written.subscribe(listener),
     subscribe: (listener) =>
-      replica().subscribe(listener as unknown as (batch: ChangeBatch<Value>) => void),
+      replica().listeners.subscribe(listener as unknown as (batch: ChangeBatch<Value>) => void),
   };
 }

@@ -102,7 +102,7 @@ export class OpenMaps {
     for (const name of names) {
       if (!this.#leaving.has(name)) continue;
       const replica = this.#replicas.get(name);
-      const isUnused = replica && !replica.isWatched;
+      const isUnused = replica && !replica.listeners.size;
       const beforeId = this.#leaving.get(name);
       if (isUnused && (sender.outbox.concerns(replica.map, beforeId) || writes.waitsFor(replica)))
         continue;

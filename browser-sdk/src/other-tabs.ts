@@ -92,9 +92,10 @@ export class OtherTabs {
   /** An operation of this tab is confirmed or rolled back, or is not stored as it is now. */
   settle(op: PendingOp, isConfirmed: boolean): void {
     if (!this.#told.delete(keyOf(op.name))) return;
-    this.#drop(op.name, isConfirmed);
+    const settled = { ...op.name, isConfirmed, isOverruled: op.isOverruled };
+    this.#drop(settled, isConfirmed);
     if (isConfirmed) this.#keep(op);
-    if (this.#settled.push({ ...op.name, isConfirmed, isOverruled: op.isOverruled }) > 1) return;
+    if (this.#settled.push(settled) > 1) return;
     queueMicrotask(() => this.#say({ settled: this.#settled.splice(0) }));
   }
 

@@ -1,20 +1,46 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { type Card, MILK, set } from '../test/support/cards.ts';
-import { connect, live, openOfflineTab, openTab, peer } from '../test/support/clients.ts';
-import { haltElapsed } from '../test/support/elapsed.ts';
+import { type Card, MILK, set, stampAt } from '../test/support/cards.ts';
+import { connect, live, openOfflineTab, peer } from '../test/support/clients.ts';
+import { GridSlice } from '../test/support/grid-slice.ts';
+import { STORE } from '../test/support/peer.ts';
 import { until } from '../test/support/until.ts';
 import type { LiveMap } from './api.ts';
+import type { Cell } from './cell.ts';
 import type { TopGunClient } from './client.ts';
-import { MemoryStore } from './memory-store.ts';
+import { FOREVER } from './life.ts';
+import { partitionOf } from './partition.ts';
+import { valueCell } from './value-cell.ts';
+
+const AS_VALUE = valueCell(stampAt(1), MILK, FOREVER);
 
 const column = (client: TopGunClient, list: string): LiveMap<Card> =>
   client.getMap<Card>('cards', { where: { list } });
 
-/** The server takes all, and says that it has lost. */
-function overrule(): void {
+/** The server takes all, and says that it has lost: all, or the operation with some id. */
+function overrule(id?: number): void {
   peer.script = (message) =>
-    message.type === 'OPS' ? [{ ...peer.ack(message), overruled: message.runs }] : null;
+    message.type === 'OPS'
+      ? [{ ...peer.ack(message), overruled: id ? [id, 1] : message.runs }]
+      : null;
+}
+
+/** Two columns of a board, with one card in the first. */
+async function openBoard(card: Cell = set(1, MILK)): Promise<[LiveMap<Card>, LiveMap<Card>]> {
+  const client = await live(connect());
+  const [todo, doing] = [column(client, 'todo'), column(client, 'doing')];
+  await Promise.all([todo.synced, doing.synced]);
+  peer.change(1, { map: todo.name, key: 'a', cell: card });
+  await until('the card is there', () => todo.has('a'));
+  return [todo, doing];
+}
+
+/** The first subscription finds by a comparison that the card has gone. */
+async function compareAway(todo: LiveMap<Card>): Promise<void> {
+  const server = new GridSlice(todo.name, partitionOf('a'), []);
+  peer.script = (message) => (message.type === 'FETCH' ? [server.answer(message)] : null);
+  peer.send(STORE, server.digest(peer.of('SUBSCRIBE')[0]?.subId ?? -1, 0));
+  await until('it is compared', () => peer.of('FETCH').length > 0 && todo.status === 'synced');
 }
 
 beforeEach(() => {
@@ -24,34 +50,57 @@ beforeEach(() => {
 });
 
 describe('a write that is overruled', () => {
-  it('is done, and leaves the selections as the server has told them', async () => {
-    const client = await live(connect());
-    const [todo, doing] = [column(client, 'todo'), column(client, 'doing')];
-    await Promise.all([todo.synced, doing.synced]);
-    peer.change(1, { map: todo.name, key: 'a', cell: set(1, MILK) });
-    await until('the card is there', () => todo.has('a'));
+  it('is done, and brings its entry into no selection', async () => {
+    const [todo, doing] = await openBoard();
     expect((await todo.update('a', { list: 'doing' }).server).ok).toBe(true);
-    expect([todo.get('a'), todo.size, doing.size]).toEqual([MILK, 1, 0]);
+    expect([todo.size, doing.size, doing.has('a')]).toEqual([0, 0, false]);
   });
 
-  it('leaves them from under a later one that still waits', async () => {
-    const client = await live(connect());
-    const todo = column(client, 'todo');
-    await todo.synced;
-    peer.script = (message) => (message.type === 'OPS' ? [] : null);
-    const lost = todo.set('a', MILK);
-    await until('it is sent', () => peer.of('OPS').length === 1);
-    todo.update('a', { text: 'oat' });
-    for (const ops of peer.of('OPS').slice(0, 1))
-      peer.send({ ...peer.ack(ops), overruled: ops.runs });
-    await lost.server;
-    expect([todo.size, client.outbox.size]).toEqual([0, 1]);
+  it('nor with one behind it that stands', async () => {
+    const [todo, doing] = await openBoard();
+    overrule(todo.update('a', { list: 'doing' }).id);
+    await todo.update('a', { text: 'oat' }).server;
+    expect(doing.size).toBe(0);
   });
 
-  it('stays in the whole map until what has outdone it is there', async () => {
-    const cards = (await live(connect())).getMap<Card>('cards');
-    await cards.set('a', MILK).server;
-    expect(cards.get('a')).toEqual(MILK);
+  it('leaves one behind it that moves the entry again', async () => {
+    const [todo, doing] = await openBoard();
+    overrule(todo.update('a', { list: 'doing' }).id);
+    await todo.update('a', { list: 'doing' }).server;
+    expect(doing.get('a')).toEqual({ ...MILK, list: 'doing' });
+  });
+
+  it('still outdoes an own move before it', async () => {
+    const [todo, doing] = await openBoard();
+    todo.update('a', { list: 'doing' });
+    const last = todo.update('a', { list: 'done', text: 'oat' });
+    overrule(last.id);
+    await last.server;
+    expect([todo.size, doing.size]).toEqual([0, 0]);
+  });
+
+  it('brings back nothing older, for an update of a value to write it back', async () => {
+    const [todo, doing] = await openBoard(AS_VALUE);
+    await todo.update('a', { text: 'oat' }).server;
+    expect(todo.get('a')?.text).toBe('oat');
+    await todo.delete('a').server;
+    await Promise.all([todo, doing].map((it) => it.update('a', { text: 'back' }).server));
+    expect([todo.size, peer.operations.length]).toEqual([0, 2]);
+  });
+
+  it('goes with its entry where a comparison takes that away', async () => {
+    const [todo] = await openBoard(AS_VALUE);
+    await todo.update('a', { text: 'oat' }).server;
+    await compareAway(todo);
+    expect([todo.size, todo.has('a')]).toEqual([0, false]);
+  });
+
+  it('takes none with it that has come later and stands, as the store may lag', async () => {
+    const [todo] = await openBoard(AS_VALUE);
+    overrule(todo.update('a', { text: 'oat' }).id);
+    await todo.update('a', { text: 'soy' }).server;
+    await compareAway(todo);
+    expect(todo.get('a')?.text).toBe('soy');
   });
 
   it('leaves the selections of other tabs, and stays in their whole maps', async () => {
@@ -64,32 +113,14 @@ describe('a write that is overruled', () => {
     expect(cards.get('a')).toEqual(MILK);
   });
 
-  it('comes to no selection of a tab that is opened before it is saved', async () => {
-    haltElapsed(); // so that no checkpoint is due
-    const cards = (await live(openTab())).getMap<Card>('cards');
-    await cards.set('a', MILK).server;
-    const two = openOfflineTab();
-    const all = two.getMap<Card>('cards');
-    await until('it has been told', () => all.has('a'));
-    await all.loaded;
+  it('leaves those of a tab that has shown it and taken it over', async () => {
+    const [one, two] = [openOfflineTab(), openOfflineTab()];
     const todo = column(two, 'todo');
-    await todo.loaded;
-    expect(todo.size).toBe(0);
-  });
-
-  it('comes to no selection of the next page where its map was not open', async () => {
-    const storage = new MemoryStore();
-    const first = connect({ storage });
-    first.connection.pause();
-    await first.getMap<Card>('cards').set('a', MILK).local;
-    await first.close();
-    const second = connect({ storage });
-    await until('it is sent', () => peer.of('OPS').length > 0 && second.outbox.size === 0);
-    await second.close();
-    const third = connect({ storage });
-    third.connection.pause();
-    const [todo, cards] = [column(third, 'todo'), third.getMap<Card>('cards')];
-    await until('the whole map has it', () => cards.has('a'));
+    await column(one, 'todo').set('a', MILK).local;
+    await until('the other one has it', () => todo.has('a'));
+    await one.close();
+    two.connection.resume();
+    await until('it is sent', () => peer.operations.length > 0 && two.outbox.size === 0);
     expect(todo.size).toBe(0);
   });
 });

@@ -4,9 +4,8 @@ import { haltElapsed } from '../test/support/elapsed.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
 import { type Cell, merge, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
-import type { PendingDelta } from './delta.ts';
 import { deleteDelta, setDelta, updateDelta } from './delta.ts';
-import { fieldsCell } from './fields-cell.ts';
+import { fieldsCell, stampOfField } from './fields-cell.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { partitionOf } from './partition.ts';
@@ -39,6 +38,8 @@ interface Reader {
   readonly chunks: Told[];
 }
 
+type Own = Told & { id: number; isOverruled?: boolean };
+
 type Random = (end: number) => number;
 
 class Grid {
@@ -47,11 +48,14 @@ class Grid {
   readonly #random: Random;
   #stamps = 0;
   /** Own writes: on their way, then taken. */
-  readonly #sent: (Told & PendingDelta)[] = [];
-  readonly #taken: (Told & PendingDelta)[] = [];
+  readonly #sent: Own[] = [];
+  readonly #taken: Own[] = [];
+  readonly #tellsOverruled: boolean;
 
-  constructor(random: Random) {
+  /** A server of an earlier version does not tell what is overruled, nor does one that lags. */
+  constructor(random: Random, tellsOverruled: boolean) {
     this.#random = random;
+    this.#tellsOverruled = tellsOverruled;
     this.readers = LISTS.map((list) => {
       const replica: Replica = new Replica(
         `todos?{"list":"${list}"}`,
@@ -123,6 +127,7 @@ class Grid {
       return;
     }
     this.#write(op.key, op.cell);
+    op.isOverruled = this.#tellsOverruled && isOverruled(op.cell, this.cells.get(op.key) as Cell);
     this.#taken.push(op);
   }
 
@@ -149,15 +154,20 @@ class Grid {
     const what = this.#random(6);
     if (what === 0) return deleteDelta(key === 'value' ? 'value' : 'fields', this.#stamp());
     if (key === 'value' || what === 1) return this.#whole(key);
-    const fields = what < 4 ? { list: LISTS[this.#random(2)] } : { text: this.#random(9) };
+    const fields = what < 4 ? { list: this.#list() } : { text: this.#random(9) };
     return updateDelta(fields, this.#stamp(), DEFAULT_LIMITS);
   }
 
   #whole(key: string): Cell {
-    const entry = { list: LISTS[this.#random(2)] as string, text: this.#random(9) };
+    const entry = { list: this.#list(), text: this.#random(9) };
     const stamp = this.#stamp();
     if (key === 'value') return valueCell(stamp, entry, FOREVER);
     return setDelta(entry, stamp, FOREVER, DEFAULT_LIMITS);
+  }
+
+  /** One is open nowhere. */
+  #list(): string {
+    return LISTS[this.#random(LISTS.length + 1)] ?? 'other';
   }
 
   /** Never the same twice, but not always later than the one before. */
@@ -177,6 +187,17 @@ function farewell(cell: Cell): Cell {
     : fieldsCell(cell.base, [], [], null);
 }
 
+/** Whether an entry lacks something of a write that was merged into it. */
+function isOverruled(write: Cell, entry: Cell): boolean {
+  if (write.kind !== 'fields' || entry.kind !== 'fields') return write !== entry;
+  if (write.base ? write.base !== entry.base : !entry.base?.present) return true;
+  return write.names.some(
+    (name, i) =>
+      !entry.names.includes(name) ||
+      stampOfField(entry, entry.names.indexOf(name)) !== stampOfField(write, i),
+  );
+}
+
 /** Whether all that is shown is counted, and whole. */
 function isSound(replica: Replica): boolean {
   const shown = [...replica.entries()];
@@ -190,25 +211,45 @@ function bytesOf([key, cell]: readonly [string, Cell]): string {
 
 describe('selections of a map', () => {
   it('end as what a filter finds in it, never show a part of an entry, nor one twice once all has come', () => {
+    const law = fc.property(
+      fc.integer(),
+      fc.integer({ min: 0, max: 80 }),
+      fc.boolean(),
+      (seed, steps, tells) => {
+        const grid = new Grid(mulberry32(seed), tells);
+        for (let i = 0; i < steps; i++) {
+          grid.step();
+          if (!grid.readers.every(({ replica }) => isSound(replica))) throw new Error('in part');
+        }
+        grid.rest();
+        const shown = grid.readers.flatMap(({ replica }) =>
+          [...replica.entries()].map(([key]) => key),
+        );
+        expect(shown.sort()).toEqual([...new Set(shown)]);
+        grid.finish();
+        for (const { replica, wanted } of grid.readers) {
+          const selected = [...grid.cells].filter(([, cell]) => isSelected(cell, wanted));
+          const kept = replica.slices.flatMap(({ cells }) => [...cells]);
+          expect(kept.map(bytesOf).sort()).toEqual(selected.map(bytesOf).sort());
+          const seen = selected.map(([key, cell]) => [key, viewOf(cell, NOW)]);
+          expect(new Map(replica.entries())).toEqual(new Map(seen as [string, unknown][]));
+          expect(replica.size).toBe(selected.length);
+        }
+      },
+    );
+    haltElapsed();
+    fc.assert(law, { numRuns: 1_000 });
+  });
+
+  it('are what a filter finds once all has come, without a wait, where they are told what is overruled', () => {
     const law = fc.property(fc.integer(), fc.integer({ min: 0, max: 80 }), (seed, steps) => {
-      const grid = new Grid(mulberry32(seed));
-      for (let i = 0; i < steps; i++) {
-        grid.step();
-        if (!grid.readers.every(({ replica }) => isSound(replica))) throw new Error('in part');
-      }
+      const grid = new Grid(mulberry32(seed), true);
+      for (let i = 0; i < steps; i++) grid.step();
       grid.rest();
-      const shown = grid.readers.flatMap(({ replica }) =>
-        [...replica.entries()].map(([key]) => key),
-      );
-      expect(shown.sort()).toEqual([...new Set(shown)]);
-      grid.finish();
       for (const { replica, wanted } of grid.readers) {
         const selected = [...grid.cells].filter(([, cell]) => isSelected(cell, wanted));
-        const kept = replica.slices.flatMap(({ cells }) => [...cells]);
-        expect(kept.map(bytesOf).sort()).toEqual(selected.map(bytesOf).sort());
-        const seen = selected.map(([key, cell]) => [key, viewOf(cell, NOW)]);
-        expect(new Map(replica.entries())).toEqual(new Map(seen as [string, unknown][]));
-        expect(replica.size).toBe(selected.length);
+        const seen = selected.map(([key, cell]) => [key, viewOf(cell, NOW)] as const);
+        expect(new Map(replica.entries())).toEqual(new Map(seen));
       }
     });
     haltElapsed();

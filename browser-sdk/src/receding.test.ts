@@ -121,7 +121,7 @@ describe('what a client was shown and the next replica does not have yet', () =>
     await move('map', edited, fields);
     replica.notify();
     const told: unknown[] = [];
-    replica.subscribe(({ changes }) => told.push(...changes));
+    replica.listeners.subscribe(({ changes }) => told.push(...changes));
     catchUp(edited);
     await vi.advanceTimersByTimeAsync(20_000);
     replica.notify();

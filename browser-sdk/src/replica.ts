@@ -1,4 +1,4 @@
-import type { ChangeBatch, MapStatus, Unsubscribe } from './api.ts';
+import type { ChangeBatch, MapStatus } from './api.ts';
 import { type Cell, isSame, isSameView, isVisible, lifeOf, prune, viewOf } from './cell.ts';
 import type { CellTable } from './cell-table.ts';
 import { Deferred } from './deferred.ts';
@@ -51,7 +51,7 @@ export class Replica {
   readonly #untold: Untold = new Untold();
   /** The merged cells of the keys with pending deltas, or taken ones. */
   readonly #merged: Map<string, Cell> = new Map();
-  readonly #listeners: Listeners<ChangeBatch<Value>> = new Listeners();
+  readonly listeners: Listeners<ChangeBatch<Value>> = new Listeners();
   /** Told at once of what this browser writes, by its key, where that changes what the application sees. */
   readonly written: Listeners<string> = new Listeners();
   readonly #changed: Set<string> = new Set();
@@ -105,14 +105,6 @@ export class Replica {
     }
   }
 
-  subscribe(listener: (batch: ChangeBatch<Value>) => void): Unsubscribe {
-    return this.#listeners.subscribe(listener);
-  }
-
-  get isWatched(): boolean {
-    return this.#listeners.size > 0;
-  }
-
   setStatus(status: MapStatus, error?: TopGunError): void {
     if (this.status === status && this.error === error) return;
     this.status = status;
@@ -145,26 +137,20 @@ export class Replica {
   }
 
   /** A write was confirmed (then its cell is merged for good), rejected, or stamped again. */
-  removePending(key: string, delta: PendingDelta, isTaken: boolean): void {
-    const isConfirmed = isTaken && this.keeps(delta);
+  removePending(key: string, delta: PendingDelta, isConfirmed: boolean): void {
     if (!this.lift(key, delta) && !isConfirmed) return;
     const partition = partitionOf(key);
     const slice = this.slices[partition] as Slice;
     const before = this.#cellIn(partition, key);
     const isKept = isConfirmed && !touchesNothing(before, delta.cell);
     slice.hasOwnWrites ||= isKept && !this.part;
-    if (isKept && this.part) this.#take(key, delta.cell);
+    if (isKept && this.part) this.#take(key, delta.cell, delta.isOverruled);
     else if (isKept) this.#mergeConfirmed(partition, key, delta.cell, false);
     // What is merged already holds a confirmed write, on whichever side of it the others are.
     const isMerged = isConfirmed && this.#pending.has(key) && before?.kind === delta.cell.kind;
     if (!isMerged) this.#overlay(partition, key);
     this.#changedFrom(partition, key, before);
     if (!prune(delta.cell, slice.prunedMs)) this.prune(partition, slice.prunedMs); // as the server has, at once
-  }
-
-  /** Whether it shows on what the server has taken. A selection is told what is left of a write that has lost only if that is selected. */
-  keeps(delta: PendingDelta): boolean {
-    return !(this.part && delta.isOverruled);
   }
 
   /** Takes back all that is not confirmed: at once, as one by one each would have its key's others merged anew. */
@@ -276,7 +262,7 @@ export class Replica {
     const changes = Array.from(this.#changed, (key) => ({ key, value: this.get(key) }));
     this.#changed.clear();
     this.#statusChanged = false;
-    this.#listeners.tell({ changes, status: this.status });
+    this.listeners.tell({ changes, status: this.status });
   }
 
   #cellIn(partition: number, key: string): Cell | undefined {
@@ -300,9 +286,16 @@ export class Replica {
     return !!taken && this.#isOurs(this.#over(partition, key, taken));
   }
 
-  #take(key: string, cell: Cell): void {
-    this.#untold.add(key, cell);
+  #take(key: string, cell: Cell, isOverruled?: boolean): void {
+    this.#untold.add(key, cell, isOverruled);
+    this.#dropInVain(partitionOf(key), key);
     this.#onTouched(this);
+  }
+
+  /** A write that has lost brings no entry to a selection, which would never be told that it has not. */
+  #dropInVain(partition: number, key: string): void {
+    const mayEnter = this.#untold.isOverruled(key) && !this.slices[partition]?.cells.get(key);
+    if (mayEnter && this.#concerns(partition, key)) this.#untold.delete(key);
   }
 
   /** What nothing lies over is on top: then it is counted, too. */
@@ -333,6 +326,7 @@ export class Replica {
   }
 
   #overlay(partition: number, key: string): void {
+    this.#dropInVain(partition, key);
     const deltas = this.#pending.get(key);
     const taken = this.#untold.get(key);
     if (taken || deltas) this.#merged.set(key, this.#over(partition, key, taken, deltas));
@@ -380,9 +374,9 @@ export class Replica {
     this.expiries.set(key, isShown ? endMs : 0, nowMs);
     const isCounted = isShown && (endMs === 0 || endMs > nowMs);
     if (endMs) this.#onTouched(this);
-    this.size += Number(isCounted) - Number(wasCounted);
+    this.size += +isCounted - +wasCounted;
     // A set or a counter may be large: it is compared only where that could spare a listener.
-    const isCompared = this.kind === 'map' || (this.isWatched && !this.#changed.has(key));
+    const isCompared = this.kind === 'map' || (this.listeners.size && !this.#changed.has(key));
     const isSame = wasCounted && isCounted && isCompared && isSameView(before, after);
     if (isSame && isVisible(before, this.nowMs())) this.#onTouched(this);
     else if (wasCounted || isCounted) return this.#touch(key);
@@ -396,7 +390,7 @@ export class Replica {
   }
 
   #touch(key: string): boolean {
-    if (!this.isWatched) return false;
+    if (!this.listeners.size) return false;
     this.#changed.add(key);
     this.#onTouched(this);
     return true;

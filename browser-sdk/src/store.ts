@@ -22,8 +22,6 @@ export interface StoredOp extends OpName {
   readonly isDone?: boolean;
   /** A touch that nobody asked for, as an entry was read. */
   readonly isQuiet?: boolean;
-  /** The server has it, and a write of somebody else that outdoes all or some of it: no selection is to merge it. */
-  readonly isOverruled?: boolean;
 }
 
 /** Where a partition of a map stands in a replica's log. */

@@ -11,7 +11,7 @@ import type { StoredOp } from './store.ts';
 /* Between the outbox and its records in a store. */
 
 export function storedOf(op: PendingOp): StoredOp {
-  const { name, map, key, bytes, at, by, isDone, isQuiet, isOverruled } = op;
+  const { name, map, key, bytes, at, by, isDone, isQuiet } = op;
   return {
     ...name,
     map,
@@ -21,7 +21,6 @@ export function storedOf(op: PendingOp): StoredOp {
     ...(by !== 0 && { by }),
     ...(isDone && { isDone }),
     ...(isQuiet && { isQuiet }),
-    ...(isOverruled && { isOverruled }),
   };
 }
 

@@ -76,7 +76,7 @@ export class Strays {
   #join(ops: readonly PendingOp[], replicas: readonly Replica[]): void {
     for (const replica of replicas) {
       const cells = new Map<string, Cell>();
-      for (const { key, cell } of ops.filter((op) => replica.keeps(op))) {
+      for (const { key, cell } of ops) {
         const before = cells.get(key);
         const isBare = touchesNothing(before, cell) && touchesNothing(replica.cell(key), cell);
         if (!isBare) cells.set(key, join(before, cell));

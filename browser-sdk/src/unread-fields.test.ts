@@ -153,7 +153,7 @@ describe('a replica of unread cells', () => {
             () => {},
           );
           const seen: unknown[] = [];
-          if (isHeard) replica.subscribe(({ changes }) => seen.push(changes));
+          if (isHeard) replica.listeners.subscribe(({ changes }) => seen.push(changes));
           for (const it of steps) {
             const key = 'row' in it ? `row/${it.row}` : '';
             const of = partitionOf(key);

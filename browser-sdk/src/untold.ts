@@ -14,11 +14,14 @@ interface Taken {
   readonly partition: number;
   /** Of the last write, by `performance.now()`: the wall clock may turn out to be hours ahead. */
   readonly atMs: number;
+  /** Of the last write. */
+  readonly isOverruled: boolean | undefined;
 }
 
 /**
  * Of a selection: what the server has taken and may not have told of. What others have changed may have the last word, and of that it
- * tells nothing if the entry is not selected then: merged as confirmed, it would stay.
+ * tells nothing if the entry is not selected then: merged as confirmed, it would stay. What is known to be overruled is here, too, as
+ * what it has replaced is older still.
  */
 export class Untold {
   /** Partitions that were saved with some of it, and so without a position. */
@@ -42,7 +45,7 @@ export class Untold {
     return all.map(([key, { cell }]) => [key, cell]);
   }
 
-  add(key: string, cell: Cell): void {
+  add(key: string, cell: Cell, isOverruled?: boolean): void {
     const nowMs = performance.now();
     const before = this.#cells.get(key);
     this.#cells.set(key, {
@@ -50,8 +53,18 @@ export class Untold {
       later: before && join(before.later, cell),
       partition: partitionOf(key),
       atMs: nowMs,
+      isOverruled,
     });
     if (!before) this.#ends.set(key, nowMs + TOLD_WITHIN_MS, nowMs);
+  }
+
+  isOverruled(key: string): boolean | undefined {
+    return this.#cells.get(key)?.isOverruled;
+  }
+
+  delete(key: string): void {
+    this.#cells.delete(key);
+    this.#ends.set(key, 0, 0);
   }
 
   /** The keys of which the server has had the time to tell, of which something is forgotten; none while it is away. */
@@ -62,8 +75,8 @@ export class Untold {
       const { later, atMs } = taken;
       const stays = isAway || (lags && nowMs <= atMs + LAG_MS_MAX);
       const isOver = !stays && (!later || atMs + TOLD_WITHIN_MS <= nowMs);
-      this.#ends.set(key, isOver ? 0 : (stays ? nowMs : atMs) + TOLD_WITHIN_MS, nowMs);
-      if (isOver) this.#cells.delete(key);
+      this.#ends.set(key, (stays ? nowMs : atMs) + TOLD_WITHIN_MS, nowMs);
+      if (isOver) this.delete(key);
       else if (later && !stays) this.#cells.set(key, { ...taken, cell: later, later: undefined });
       return !stays;
     });
