@@ -250,7 +250,7 @@ export function runsOf(ids: readonly number[]): number[] {
   for (const id of ids) {
     const last = runs.length - 2;
     if (last >= 0 && (runs[last] as number) + (runs[last + 1] as number) === id) {
-      runs[last + 1] = (runs[last + 1] as number) + 1;
+      (runs[last + 1] as number)++;
     } else {
       runs.push(id, 1);
     }

@@ -34,7 +34,7 @@ export interface PendingOp extends Omit<NewOp, 'cell' | 'stamp'> {
   isDone?: boolean;
   readonly isAdopted: boolean;
   /** Made by reading: nobody need know if it is refused. */
-  readonly isQuiet: boolean;
+  readonly isQuiet?: boolean;
   /** Settles by `settleServer`. */
   readonly server: Promise<ServerResult>;
   readonly settleLocal: (result: LocalResult) => void;
@@ -193,7 +193,7 @@ export function isCovered(
   later: PendingOp,
 ): boolean {
   if (mayBeTaken) return false;
-  if (later.isQuiet) return isQuiet;
+  if (later.isQuiet) return !!isQuiet;
   const next = later.cell;
   if (cell.kind === 'value' && next.kind === 'value') {
     return cell.value !== undefined && !isPlainObject(cell.value) && compareStamps(cell, next) < 0;

@@ -9,6 +9,7 @@ import type { LiveMap } from './api.ts';
 import type { Cell } from './cell.ts';
 import type { TopGunClient } from './client.ts';
 import { FOREVER } from './life.ts';
+import { MemoryStore } from './memory-store.ts';
 import { partitionOf } from './partition.ts';
 import { valueCell } from './value-cell.ts';
 
@@ -86,6 +87,36 @@ describe('a write that is overruled', () => {
     await todo.delete('a').server;
     await Promise.all([todo, doing].map((it) => it.update('a', { text: 'back' }).server));
     expect([todo.size, peer.operations.length]).toEqual([0, 2]);
+  });
+
+  it('nor by the selection that does not show it', async () => {
+    const [todo, doing] = await openBoard(AS_VALUE);
+    await todo.update('a', { list: 'doing', text: 'oat' }).server;
+    expect(doing.size).toBe(0);
+    doing.update('a', { list: 'todo' });
+    expect(todo.get('a')).toEqual({ list: 'todo', text: 'oat' });
+  });
+
+  it('lies over its entry again when an earlier change brings that', async () => {
+    const [todo, doing] = await openBoard(AS_VALUE);
+    await todo.update('a', { list: 'doing', text: 'oat' }).server;
+    const cell = valueCell(stampAt(2), { ...MILK, list: 'doing' }, FOREVER);
+    peer.change(2, { map: doing.name, key: 'a', cell });
+    await until('it has come', () => doing.has('a'));
+    expect([doing.get('a')?.text, doing.size]).toEqual(['oat', 1]);
+  });
+
+  it('is not saved with the selection that does not show it', async () => {
+    const storage = new MemoryStore();
+    const client = await live(connect({ storage }));
+    const todo = column(client, 'todo');
+    await todo.synced;
+    await todo.set('a', MILK).server;
+    await client.close();
+    const next = connect({ storage });
+    next.connection.pause();
+    await column(next, 'todo').loaded;
+    expect(column(next, 'todo').size).toBe(0);
   });
 
   it('goes with its entry where a comparison takes that away', async () => {

@@ -38,6 +38,7 @@ export class Replica {
   readonly loaded: Deferred = new Deferred();
   /** For the application: a tick later, and so behind the writes that have waited. */
   readonly ready: Promise<void> = this.loaded.promise.then();
+  readonly listeners: Listeners<ChangeBatch<Value>> = new Listeners();
   synced: Deferred = new Deferred();
   status: MapStatus = 'loading';
   error: TopGunError | undefined;
@@ -51,7 +52,6 @@ export class Replica {
   readonly #untold: Untold = new Untold();
   /** The merged cells of the keys with pending deltas, or taken ones. */
   readonly #merged: Map<string, Cell> = new Map();
-  readonly listeners: Listeners<ChangeBatch<Value>> = new Listeners();
   /** Told at once of what this browser writes, by its key, where that changes what the application sees. */
   readonly written: Listeners<string> = new Listeners();
   readonly #changed: Set<string> = new Set();
@@ -77,7 +77,9 @@ export class Replica {
   cell(key: string): Cell | undefined {
     const cell = this.#cellIn(partitionOf(key), key);
     const known = this.part?.known(partitionOf(key), key); // which may have changed since, unheard of here
-    return known ? overlay(cell, known) : cell;
+    const all = known ? overlay(cell, known) : cell;
+    const lost = this.#untold.overruled(key); // shown or not: all before it is older still
+    return all && lost ? overlay(all, lost) : all;
   }
 
   get(key: string): Value | undefined {
@@ -211,7 +213,7 @@ export class Replica {
     if (!this.#mergeConfirmed(partition, key, cell, !before)) return false;
     // Only among values and objects does it matter what lies under what.
     if (this.kind !== 'map' && before?.kind === cell.kind) this.#showWith(key, before, cell);
-    else if (before) this.#show(partition, key, before);
+    else if (before || this.#untold.overruled(key)) this.refresh(key);
     return true;
   }
 
@@ -281,21 +283,17 @@ export class Replica {
 
   /** Whether a selection has an entry, or would with what the server has taken. */
   #concerns(partition: number, key: string): boolean {
-    const taken = this.#untold.get(key);
-    if (this.slices[partition]?.cells.get(key)) return true;
-    return !!taken && this.#isOurs(this.#over(partition, key, taken));
+    const slice = this.slices[partition] as Slice;
+    const taken = this.#untold.get(key, slice);
+    return !!(slice.cells.get(key) || (taken && this.#isOurs(this.#over(partition, key, taken))));
   }
 
-  #take(key: string, cell: Cell, isOverruled?: boolean): void {
-    this.#untold.add(key, cell, isOverruled);
-    this.#dropInVain(partitionOf(key), key);
+  #take(key: string, cell: Cell, hasLost?: boolean): void {
+    // A write that stands makes up for one before it only if it brings the entry here by itself.
+    const follows =
+      this.#untold.overruled(key) && !this.#isOurs(this.#over(partitionOf(key), key, cell));
+    this.#untold.add(key, cell, hasLost || follows);
     this.#onTouched(this);
-  }
-
-  /** A write that has lost brings no entry to a selection, which would never be told that it has not. */
-  #dropInVain(partition: number, key: string): void {
-    const mayEnter = this.#untold.isOverruled(key) && !this.slices[partition]?.cells.get(key);
-    if (mayEnter && this.#concerns(partition, key)) this.#untold.delete(key);
   }
 
   /** What nothing lies over is on top: then it is counted, too. */
@@ -326,9 +324,8 @@ export class Replica {
   }
 
   #overlay(partition: number, key: string): void {
-    this.#dropInVain(partition, key);
     const deltas = this.#pending.get(key);
-    const taken = this.#untold.get(key);
+    const taken = this.#untold.get(key, this.slices[partition] as Slice);
     if (taken || deltas) this.#merged.set(key, this.#over(partition, key, taken, deltas));
     else this.#merged.delete(key);
   }

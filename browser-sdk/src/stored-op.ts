@@ -32,7 +32,6 @@ export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
     const server: Deferred<ServerResult> = new Deferred();
     return {
       by: 0,
-      isQuiet: false,
       ...stored,
       id,
       name: { writer, id: stored.id },

@@ -3,6 +3,7 @@ import { Expiries } from './expiries.ts';
 import { join } from './join.ts';
 import { partitionOf } from './partition.ts';
 import { LAG_MS_MAX } from './receding.ts';
+import type { Slice } from './slice.ts';
 
 /** By then the server has told whether an entry is selected that this client wrote; if it is away, once it is back. */
 const TOLD_WITHIN_MS = 10_000;
@@ -14,14 +15,13 @@ interface Taken {
   readonly partition: number;
   /** Of the last write, by `performance.now()`: the wall clock may turn out to be hours ahead. */
   readonly atMs: number;
-  /** Of the last write. */
+  /** Some of it has lost against another writer. */
   readonly isOverruled: boolean | undefined;
 }
 
 /**
  * Of a selection: what the server has taken and may not have told of. What others have changed may have the last word, and of that it
- * tells nothing if the entry is not selected then: merged as confirmed, it would stay. What is known to be overruled is here, too, as
- * what it has replaced is older still.
+ * tells nothing if the entry is not selected then: merged as confirmed, it would stay.
  */
 export class Untold {
   /** Partitions that were saved with some of it, and so without a position. */
@@ -35,8 +35,15 @@ export class Untold {
     return this.#ends.nextMs(nowMs) - nowMs;
   }
 
-  get(key: string): Cell | undefined {
-    return this.#cells.get(key)?.cell;
+  /** What is to be shown. What has lost brings no entry to a slice, which would never be told that it has not. */
+  get(key: string, { cells }: Slice): Cell | undefined {
+    return this.overruled(key) && !cells.get(key) ? undefined : this.#cells.get(key)?.cell;
+  }
+
+  /** What there is of a key if some of that has lost. */
+  overruled(key: string): Cell | undefined {
+    const taken = this.#cells.get(key);
+    return taken?.isOverruled ? taken.cell : undefined;
   }
 
   /** Keys and cells of a partition. */
@@ -58,15 +65,6 @@ export class Untold {
     if (!before) this.#ends.set(key, nowMs + TOLD_WITHIN_MS, nowMs);
   }
 
-  isOverruled(key: string): boolean | undefined {
-    return this.#cells.get(key)?.isOverruled;
-  }
-
-  delete(key: string): void {
-    this.#cells.delete(key);
-    this.#ends.set(key, 0, 0);
-  }
-
   /** The keys of which the server has had the time to tell, of which something is forgotten; none while it is away. */
   take(isAway: boolean, lags: boolean): string[] {
     const nowMs = performance.now();
@@ -75,8 +73,8 @@ export class Untold {
       const { later, atMs } = taken;
       const stays = isAway || (lags && nowMs <= atMs + LAG_MS_MAX);
       const isOver = !stays && (!later || atMs + TOLD_WITHIN_MS <= nowMs);
-      this.#ends.set(key, (stays ? nowMs : atMs) + TOLD_WITHIN_MS, nowMs);
-      if (isOver) this.delete(key);
+      this.#ends.set(key, isOver ? 0 : (stays ? nowMs : atMs) + TOLD_WITHIN_MS, nowMs);
+      if (isOver) this.#cells.delete(key);
       else if (later && !stays) this.#cells.set(key, { ...taken, cell: later, later: undefined });
       return !stays;
     });

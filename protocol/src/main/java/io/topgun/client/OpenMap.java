@@ -6,6 +6,7 @@ import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
+import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.MapNames;
@@ -149,11 +150,16 @@ final class OpenMap {
         Cell now = known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
         // Earlier writes go in their time: or who writes on would be shown for good what has lost.
         Cell later = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
+        if (isOverruled && delta instanceof ValueCell value) {
+            receding.remember(this, key, value);
+        }
         for (Replica replica : replicas) {
-            if (!replica.isSelection() || (isOverruled && enters(replica, key, now))) {
+            if (!replica.isSelection()) {
                 continue;
             }
-            if (receding.shown(replica, key).isPresent()) {
+            if (isOverruled && enters(replica, key, now)) {
+                receding.lift(replica, key);
+            } else if (receding.shown(replica, key).isPresent()) {
                 receding.keep(replica, key, later, isOverruled);
             } else if (replica.expects(now) || replica.concerns(key)) {
                 receding.keep(replica, key, now, isOverruled);
@@ -202,6 +208,13 @@ final class OpenMap {
         Stream<Cell> untold = replicas.stream()
                 .flatMap(replica -> receding.shown(replica, key).filter(kept -> replica.lends(key, kept)).stream());
         return Stream.concat(sent(key).stream(), untold).reduce(Kinds::merge);
+    }
+
+    /** An entry as a selection knows it, but no older than an own value that has lost: an update writes all of it back. */
+    Cell atLeastOwn(String key, Cell known) {
+        return receding.remembered(this, key)
+                .map(own -> Kinds.merge(known, own))
+                .orElse(known);
     }
 
     /** What any replica has of an entry, or has had before it left a selection. */

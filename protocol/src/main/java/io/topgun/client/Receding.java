@@ -5,6 +5,7 @@ import io.topgun.client.repair.Repair;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Kinds;
+import io.topgun.crdt.ValueCell;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -28,8 +29,12 @@ final class Receding {
     private final Map<Entry, Deque<Shown>> all = new LinkedHashMap<>();
     /** Those of each entry as one: they may be hundreds, and are asked for with each write. */
     private final Map<Entry, Cell> merged = new HashMap<>();
+    /** Own values that are overruled, shown or not. */
+    private final Map<Lost, Shown> lost = new HashMap<>();
 
     private boolean lags;
+
+    private record Lost(OpenMap map, String key) {}
 
     private static final class Shown implements Replica.Delta {
         final Cell cell;
@@ -100,13 +105,28 @@ final class Receding {
 
     /** Takes from view at once what a replica keeps of a key. */
     void forget(Replica replica, String key) {
-        Entry entry = new Entry(replica, key);
-        merged.remove(entry);
-        Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
+        lift(replica, key);
         replica.refresh(key);
     }
 
-    /** The same if the last of that is overruled. */
+    /** The same, but it is shown until the key is refreshed. */
+    void lift(Replica replica, String key) {
+        Entry entry = new Entry(replica, key);
+        merged.remove(entry);
+        Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
+    }
+
+    /** Has in mind an own value that has lost, for as long as it would be shown. */
+    void remember(OpenMap map, String key, ValueCell own) {
+        Cell cell = remembered(map, key).map(own::merge).orElse(own);
+        lost.put(new Lost(map, key), new Shown(cell, true, elapsedMs.getAsLong() + SHOWN_FOR_MS));
+    }
+
+    Optional<Cell> remembered(OpenMap map, String key) {
+        return Optional.ofNullable(lost.get(new Lost(map, key))).map(Shown::cell);
+    }
+
+    /** Takes from view what a replica keeps of a key, if the last of that is overruled. */
     void forgetOverruled(Replica replica, String key) {
         Deque<Shown> ofEntry = all.isEmpty() ? null : all.get(new Entry(replica, key));
         if (ofEntry != null && ofEntry.getFirst().isOverruled) {
@@ -124,6 +144,11 @@ final class Receding {
         long nowMs = elapsedMs.getAsLong();
         all.forEach((entry, ofEntry) -> drop(entry.replica(), entry.key(), ofEntry, nowMs));
         all.values().removeIf(Deque::isEmpty);
+        lost.values().removeIf(own -> isOver(own, nowMs));
+    }
+
+    private boolean isOver(Shown shown, long nowMs) {
+        return shown.untilMs + (lags ? LAG_MS_MAX : 0) <= nowMs;
     }
 
     private void drop(Replica replica, String key, Deque<Shown> ofEntry, long nowMs) {
@@ -132,7 +157,7 @@ final class Receding {
             ofEntry.forEach(shown -> shown.untilMs = nowMs + SHOWN_FOR_MS);
         }
         int before = ofEntry.size();
-        while (!ofEntry.isEmpty() && ofEntry.getLast().untilMs + (lags ? LAG_MS_MAX : 0) <= nowMs) {
+        while (!ofEntry.isEmpty() && isOver(ofEntry.getLast(), nowMs)) {
             replica.lift(key, ofEntry.removeLast());
         }
         if (ofEntry.size() < before) {

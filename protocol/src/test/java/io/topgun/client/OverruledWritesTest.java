@@ -11,6 +11,7 @@ import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ObjectValues;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -93,6 +94,30 @@ class OverruledWritesTest {
         board.assertShown(Optional.of(OAT), Optional.empty());
         write(ValueCell::remove, true);
         assertEquals(Optional.empty(), board.todos.known(KEY).filter(cell -> cell.isVisible(board.nowMs)));
+    }
+
+    @Test
+    void shouldTakeEarlierOwnWritesOutOfViewWithIt() {
+        board.goLive();
+        write(asValue(TODO), false);
+        write(asValue(OAT), true);
+        board.assertShown(Optional.empty(), Optional.empty());
+        board.tell();
+        assertEquals(Optional.of(OAT), board.todos.known(KEY).flatMap(board.codec::read));
+    }
+
+    @Test
+    void shouldHaveNoUpdateGoOnFromAChangeThatIsOlderAndComesLater() {
+        begin(asValue(TODO));
+        board.happen(asValue(DOING));
+        write(ValueCell::remove, true);
+        board.subscriptions.on(board.node.changes.remove());
+        for (Replica selection : List.of(board.todos, board.doings)) {
+            assertEquals(Optional.empty(), selection.known(KEY).filter(cell -> cell.isVisible(board.nowMs)));
+        }
+        board.nowMs += 10_000;
+        board.receding.drop();
+        assertEquals(Optional.empty(), board.receding.remembered(board.map, KEY));
     }
 
     @Test
