@@ -6,7 +6,6 @@ import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
-import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.MapNames;
@@ -150,19 +149,23 @@ final class OpenMap {
         Cell now = known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
         // Earlier writes go in their time: or who writes on would be shown for good what has lost.
         Cell later = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
-        if (isOverruled && delta instanceof ValueCell value) {
-            receding.remember(this, key, value);
+        if (isOverruled) {
+            receding.remember(this, key, delta);
         }
+        boolean followsLost =
+                delta instanceof FieldsCell && receding.remembered(this, key).isPresent();
         for (Replica replica : replicas) {
             if (!replica.isSelection()) {
                 continue;
             }
-            if (isOverruled && enters(replica, key, now)) {
+            // A write that stands makes up for one before it only if it brings the entry there by itself.
+            boolean hasLost = isOverruled || (followsLost && !replica.expects(later));
+            if (hasLost && enters(replica, key, now)) {
                 receding.lift(replica, key);
             } else if (receding.shown(replica, key).isPresent()) {
-                receding.keep(replica, key, later, isOverruled);
+                receding.keep(replica, key, later, hasLost);
             } else if (replica.expects(now) || replica.concerns(key)) {
-                receding.keep(replica, key, now, isOverruled);
+                receding.keep(replica, key, now, hasLost);
             }
         }
     }
@@ -210,7 +213,7 @@ final class OpenMap {
         return Stream.concat(sent(key).stream(), untold).reduce(Kinds::merge);
     }
 
-    /** An entry as a selection knows it, but no older than an own value that has lost: an update writes all of it back. */
+    /** An entry as a selection knows it, but no older than an own write that has lost: an update of a value writes all of it back. */
     Cell atLeastOwn(String key, Cell known) {
         return receding.remembered(this, key)
                 .map(own -> Kinds.merge(known, own))

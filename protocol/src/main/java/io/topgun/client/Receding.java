@@ -5,7 +5,6 @@ import io.topgun.client.repair.Repair;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.CounterCell;
 import io.topgun.crdt.Kinds;
-import io.topgun.crdt.ValueCell;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -29,7 +28,7 @@ final class Receding {
     private final Map<Entry, Deque<Shown>> all = new LinkedHashMap<>();
     /** Those of each entry as one: they may be hundreds, and are asked for with each write. */
     private final Map<Entry, Cell> merged = new HashMap<>();
-    /** Own values that are overruled, shown or not. */
+    /** Own writes that are overruled, shown or not. */
     private final Map<Lost, Shown> lost = new HashMap<>();
 
     private boolean lags;
@@ -116,9 +115,9 @@ final class Receding {
         Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
     }
 
-    /** Has in mind an own value that has lost, for as long as it would be shown. */
-    void remember(OpenMap map, String key, ValueCell own) {
-        Cell cell = remembered(map, key).map(own::merge).orElse(own);
+    /** Has in mind an own write that has lost, for as long as it would be shown. */
+    void remember(OpenMap map, String key, Cell own) {
+        Cell cell = remembered(map, key).map(before -> Kinds.merge(before, own)).orElse(own);
         lost.put(new Lost(map, key), new Shown(cell, true, elapsedMs.getAsLong() + SHOWN_FOR_MS));
     }
 

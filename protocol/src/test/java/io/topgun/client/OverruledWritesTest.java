@@ -10,7 +10,10 @@ import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.Level;
+import io.topgun.protocol.Message;
 import io.topgun.protocol.ObjectValues;
+import io.topgun.protocol.Run;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,10 +66,19 @@ class OverruledWritesTest {
     void shouldNotBringItInWithALaterWriteThatStands() {
         begin(board.set(TODO));
         board.write(board.todos, KEY, board.update(Map.of("list", "doing")));
-        board.happen(board.update(Map.of("list", "done")));
-        board.answer(true, op -> true);
-        write(board.update(Map.of("text", "Oat milk")), false);
-        board.tell();
+        board.write(board.todos, KEY, board.update(Map.of("text", "Oat milk")));
+        board.answer(true, op -> ((FieldsCell) op.delta()).value("list").isPresent());
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldNotStayUnderALaterWriteThatStillWaits() {
+        board.goLive();
+        board.write(board.todos, KEY, board.set(TODO));
+        List<Run> sent = List.of(new Run(board.sender.waiting().iterator().next().id, 1));
+        var unused = board.sender.nextFrame();
+        board.write(board.todos, KEY, board.update(Map.of("text", "Oat milk")));
+        board.sender.onAck(new Message.Ack(Level.PERSISTED, sent, List.of(), board.nowMs, sent), board.nowMs);
         board.assertShown(Optional.empty(), Optional.empty());
     }
 
