@@ -68,8 +68,8 @@ export class CellTable {
     for (const [key, row] of this.#rows) {
       if (units > 0) this.#hash(key, row);
       const at = 2 * bucketOf(key, depth);
-      sums[at] = (sums[at] as number) ^ (this.#words[2 * row] as number);
-      sums[at + 1] = (sums[at + 1] as number) ^ (this.#words[2 * row + 1] as number);
+      (sums[at] as number) ^= this.#words[2 * row] as number;
+      (sums[at + 1] as number) ^= this.#words[2 * row + 1] as number;
     }
     return bytesOf(sums);
   }

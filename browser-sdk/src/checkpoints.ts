@@ -124,7 +124,7 @@ export class Checkpoints {
       // The server sends again what these made, as the positions stay, too.
       const isFull = (error as Error).name === 'QuotaExceededError';
       const freed = isFull ? commit({ slices: [], clockMs: 0 }) : Promise.reject();
-      for (const [replica, partition] of dirty) replica.dirty.add(partition);
+      for (const [replica, partition] of dirty) replica.dirty[partition] = true;
       // A replica that was let go of is kept for as long as records wait for it: on a disk that stays full they would pile up.
       await freed.catch(() => {
         this.#settled = settled.concat(this.#settled);
@@ -138,7 +138,7 @@ export class Checkpoints {
     const slices: StoredSlice[] = [];
     let since = performance.now();
     for (const [replica, partition] of dirty) {
-      replica.dirty.delete(partition);
+      replica.dirty[partition] = false;
       const slice = packed(replica, partition);
       slices.push(slice);
       this.#restsUntilMs = Math.min(
@@ -165,8 +165,10 @@ export class Checkpoints {
     this.#leaving.clear();
     if (!this.#settings.keepsCells()) return [];
     return [...replicas]
-      .filter((replica) => replica.dirty.size > 0 && replica.status !== 'loading')
-      .flatMap((replica) => Array.from(replica.dirty, (it): [Replica, number] => [replica, it]));
+      .filter((replica) => replica.status !== 'loading')
+      .flatMap((replica) =>
+        replica.dirty.flatMap((is, at): [Replica, number][] => (is ? [[replica, at]] : [])),
+      );
   }
 }
 

@@ -342,7 +342,7 @@ export class TopGunClient implements Client {
       }
     }
     for (const replica of this.#maps.all()) {
-      if (replica.dirty.size > 0) this.#checkpoints.touch();
+      if (replica.dirty.includes(true)) this.#checkpoints.touch();
     }
   }
 

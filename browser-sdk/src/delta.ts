@@ -210,7 +210,5 @@ function checked(input: unknown, limits: Limits): Value {
 
 /** Whether it has to be encoded to know: three bytes for each of a text's units, and the head, are the most. */
 function mayExceed(value: Value, bytesMax: number): boolean {
-  return typeof value === 'string'
-    ? value.length * 3 + 9 > bytesMax
-    : typeof value === 'object' && value !== null;
+  return typeof value === 'string' ? value.length * 3 + 9 > bytesMax : typeof value === 'object';
 }

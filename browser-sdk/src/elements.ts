@@ -78,7 +78,8 @@ export const runs: Element<readonly number[]> = {
     const value = list(uint).read(reader);
     if (value.length % 2 !== 0) throw malformed('a wrong length');
     for (let i = 0; i < value.length; i += 2) {
-      const [first = 0, count = 0] = value.slice(i, i + 2);
+      const first = value[i] as number;
+      const count = value[i + 1] as number;
       if (count === 0 || count - 1 > Number.MAX_SAFE_INTEGER - first)
         throw malformed('an integer out of range');
     }

@@ -85,10 +85,10 @@ describe('the frontier of a partition', () => {
     const [one, two] = [subscribe('one'), subscribe('two')];
     subscriptions.handle(snapshot(1, { map: 'one', key: KEY, cell: value(3, undefined) }));
     subscriptions.handle(snapshot(2, { map: 'two', key: KEY, cell: value(4, undefined) }));
-    for (const replica of [one, two]) replica.dirty.delete(PARTITION);
+    for (const replica of [one, two]) replica.dirty[PARTITION] = false;
     subscriptions.handle(frontier(3));
     expect([cellOf(one), cellOf(two)]).toEqual([undefined, value(4, undefined)]);
-    expect([one.dirty.has(PARTITION), two.dirty.size]).toEqual([true, 0]);
+    expect([one.dirty[PARTITION], two.dirty.includes(true)]).toEqual([true, false]);
     for (const replica of [one, two]) {
       expect(replica.slices[PARTITION]?.position?.seq).toBe(9);
     }

@@ -22,7 +22,7 @@ export async function loadKept(store: Store, replica: Replica, clock: HybridCloc
     clock.observe(newestMs, newestCounter);
     for (const entry of entries) replica.confirm(partition, entry.key, entry.cell);
     slice.position = position;
-    replica.dirty.delete(partition);
+    replica.dirty[partition] = false;
     if (performance.now() - since < BUSY_MS) continue;
     await pause();
     since = performance.now();

@@ -202,8 +202,8 @@ export class OtherTabs {
 
 function removeFrom(replica: Replica, op: PendingOp, isConfirmed: boolean): void {
   const partition = partitionOf(op.key);
-  const wasDirty = replica.dirty.has(partition);
+  const wasDirty = replica.dirty[partition];
   replica.removePending(op.key, op, isConfirmed);
   // Whose write it is saves it; what is here may be less than that one has, unless it is all that the server has.
-  if (!wasDirty && !replica.slices[partition]?.isCaughtUp) replica.dirty.delete(partition);
+  if (!wasDirty && !replica.slices[partition]?.isCaughtUp) replica.dirty[partition] = false;
 }

@@ -76,13 +76,14 @@ export class OutboxState {
   }
 
   /** Those in flight whose ids are in some runs, however long the runs claim to be. */
-  inFlightIn(runs: readonly number[]): PendingOp[] {
+  inFlightIn(runs: readonly number[] = []): PendingOp[] {
     const found: PendingOp[] = [];
     const take = (op: PendingOp | undefined): void => {
       if (op?.state === 'in-flight') found.push(op);
     };
     for (let i = 0; i < runs.length; i += 2) {
-      const [first = 0, count = 0] = runs.slice(i, i + 2);
+      const first = runs[i] as number;
+      const count = runs[i + 1] as number;
       if (count <= this.#ops.size) {
         for (let id = first; id < first + count; id++) take(this.#ops.get(id));
       } else {

@@ -12,6 +12,8 @@ import { valueCell } from './value-cell.ts';
 
 const newTodo = (): Replica => new Replica('cards?{"list":"todo"}', 'map', () => 50, vi.fn());
 
+const dirtyOf = ({ dirty }: Replica): number[] => dirty.flatMap((is, at) => (is ? [at] : []));
+
 describe('what has left a selection', () => {
   /** Some cells of the entry came before the frontier at 3, and some behind it. */
   function told(before: readonly Cell[], ...behind: Cell[]): Replica {
@@ -52,10 +54,10 @@ it('a selection is saved with its position again once the server has had the tim
   replica.take('own', set(1, MILK));
   replica.take('other', set(1, DONE));
   expect([own, other].map((it) => replica.kept(it).position)).toEqual([null, position]);
-  for (const partition of [own, other]) replica.dirty.delete(partition);
+  for (const partition of [own, other]) replica.dirty[partition] = false;
   pass(60_000);
   replica.expire();
-  expect([...replica.dirty]).toEqual([own]);
+  expect(dirtyOf(replica)).toEqual([own]);
   expect(replica.kept(own).position).toBe(position);
 });
 
@@ -84,9 +86,9 @@ describe('a selection beside another', () => {
     const keptKeys = (): string[] => Array.from(doing.kept(partition).cells, ([key]) => key);
     take(set(1, { ...MILK, list: 'doing' }));
     expect(keptKeys()).toEqual(['a']);
-    doing.dirty.delete(partition);
+    doing.dirty[partition] = false;
     done.confirm(partition, 'a', set(2, DONE));
-    expect([[...doing.dirty], keptKeys()]).toEqual([[partition], []]);
+    expect([dirtyOf(doing), keptKeys()]).toEqual([[partition], []]);
   });
 
   it('rewrites a value as the other one has it, not as this client has written it before', () => {

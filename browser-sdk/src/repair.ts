@@ -306,7 +306,7 @@ export class Repair {
     this.cancel();
     this.#slice.position = this.#position;
     this.#slice.isCaughtUp = true;
-    this.#replica.dirty.add(this.#partition);
+    this.#replica.dirty[this.#partition] = true;
     return null;
   }
 }

@@ -29,8 +29,8 @@ export class Replica {
   /** Of the map, if this is a selection. */
   readonly part: Part | undefined;
   readonly slices: readonly Slice[] = Array.from({ length: PARTITIONS }, () => new Slice());
-  /** Partitions with cells that are not saved. */
-  readonly dirty: Set<number> = new Set();
+  /** By partition, whether it has cells that are not saved. Each merge sets it, and a `Set` would make that a tenth slower. */
+  readonly dirty: boolean[] = [];
   /** What this page has added last to each counter, unless it was refused. A cell may have less of its share. */
   readonly counted: Map<string, PendingDelta> = new Map();
   readonly expiries: Expiries = new Expiries();
@@ -175,7 +175,7 @@ export class Replica {
   /** Merges what the server has taken of this client and not told yet. */
   take(key: string, cell: Cell): void {
     const partition = partitionOf(key);
-    this.dirty.add(partition);
+    this.dirty[partition] = true;
     if (this.part) {
       this.#take(key, cell);
       this.refresh(key);
@@ -188,8 +188,8 @@ export class Replica {
   /** Has an entry saved of which the server has taken a write, unless this is a selection that it does not concern. */
   keepTaken(key: string): void {
     const partition = partitionOf(key);
-    const mayBeKept = !this.part || this.#untold.keptIn.has(partition);
-    if (mayBeKept || this.#concerns(partition, key)) this.dirty.add(partition);
+    this.dirty[partition] ||=
+      !this.part || this.#untold.keptIn.has(partition) || this.#concerns(partition, key);
   }
 
   /** What to keep of a partition. A selection has in it what the server has taken, and no position then: a comparison tells the rest. */
@@ -223,7 +223,7 @@ export class Replica {
     const { cells } = this.slices[partition] as Slice;
     if (!cell) cells.delete(key);
     else this.#keep(cells, key, cell);
-    this.dirty.add(partition);
+    this.dirty[partition] = true;
     this.#show(partition, key, before);
   }
 
@@ -253,7 +253,7 @@ export class Replica {
       this.#touch(key);
     }
     for (const key of this.#untold.take(this.status !== 'synced', this.lags)) {
-      if (this.#untold.keptIn.delete(partitionOf(key))) this.dirty.add(partitionOf(key));
+      if (this.#untold.keptIn.delete(partitionOf(key))) this.dirty[partitionOf(key)] = true;
       this.refresh(key);
     }
   }
@@ -312,7 +312,7 @@ export class Replica {
       const kept = this.#keep(cells, key, after);
       if (isOnTop) this.#count(key, before, kept);
     }
-    this.dirty.add(partition);
+    this.dirty[partition] = true;
     return true;
   }
 

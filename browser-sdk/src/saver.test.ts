@@ -55,7 +55,7 @@ it('what another tab has confirmed is saved here before it leaves the outbox', (
     (one) => settled.push(one),
   );
   strays.taken(op(1), [replica], 0);
-  expect(replica.dirty.size).toBe(1);
+  expect(replica.dirty.filter(Boolean)).toHaveLength(1);
   expect(settled).toHaveLength(1);
 });
 
@@ -66,6 +66,6 @@ it('what another tab keeps is not merged long after it was read: it may have bee
   const strays = new Strays(vi.fn(), settled);
   strays.add({ ...op(1), at: 0 }, [], 0, true);
   strays.join([replica]);
-  expect(replica.dirty.size).toBe(0);
+  expect(replica.dirty).not.toContain(true);
   expect(settled).not.toHaveBeenCalled();
 });

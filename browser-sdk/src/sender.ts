@@ -175,7 +175,7 @@ export class Sender {
   }
 
   onAck(ack: Ack): void {
-    for (const op of this.outbox.inFlightIn(ack.overruled ?? [])) op.isOverruled = true;
+    for (const op of this.outbox.inFlightIn(ack.overruled)) op.isOverruled = true;
     const accepted = this.outbox.inFlightIn(ack.runs);
     this.#accepted([...accepted, ...contained(accepted, this.outbox.all())], ack.level);
     const untaken: PendingOp[] = [];
@@ -206,10 +206,9 @@ export class Sender {
   /** Sends what is unsent, in frames, as long as the server keeps up. */
   flush(): void {
     if (this.#level === 0 || this.#fromFuture.length > 0 || this.#isAhead) return;
-    const opsMax = this.#settings.limits().opsPerFrameMax;
     const bytesMax = Math.min(BATCH_BYTES, this.#opBytesMax);
     while (this.outbox.inFlightBytes < IN_FLIGHT_BYTES) {
-      const batch = this.outbox.nextBatch(opsMax, bytesMax);
+      const batch = this.outbox.nextBatch(this.#settings.limits().opsPerFrameMax, bytesMax);
       if (batch.length === 0) break;
       for (const op of batch) op.mayBeEarly = this.#isEarly(op);
       const runs = runsOf(batch.map((op) => op.id));

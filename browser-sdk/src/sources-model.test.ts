@@ -173,8 +173,8 @@ class World {
 
   /** As a checkpoint does: cells and position in one record, and nothing if no cell was changed. */
   #keep(): void {
-    if (!this.#client.dirty.has(PARTITION)) return;
-    this.#client.dirty.delete(PARTITION);
+    if (!this.#client.dirty[PARTITION]) return;
+    this.#client.dirty[PARTITION] = false;
     this.#kept = { cells: [...this.#slice.cells], position: this.#slice.position };
   }
 
@@ -195,7 +195,7 @@ class World {
     const slice = client.slices[PARTITION] as Slice;
     for (const [key, cell] of this.#kept.cells) client.confirm(PARTITION, key, cell);
     slice.position = this.#kept.position;
-    client.dirty.delete(PARTITION);
+    client.dirty[PARTITION] = false;
     client.setStatus('local');
     const subscriptions = new Subscriptions(
       new HybridClock(() => 0, 'me'),

@@ -321,7 +321,7 @@ function reach({ replica, repairs }: Subscription, partition: number, position: 
   const slice = replica.slices[partition] as Slice;
   if (repairs.has(partition)) return;
   // A position alone is not worth a rewrite of the slice; the first one is.
-  if (!slice.position) replica.dirty.add(partition);
+  if (!slice.position) replica.dirty[partition] = true;
   slice.position = position;
   slice.isCaughtUp = true;
 }

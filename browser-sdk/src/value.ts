@@ -43,7 +43,7 @@ export function normalize(input: unknown, depthLeft: number): Value {
       return input;
     case 'number':
       if (!Number.isFinite(input)) throw invalidValue(`${input} is not a value`);
-      return input === 0 ? 0 : input;
+      return input || 0;
     case 'boolean':
       return input;
     case 'bigint':
