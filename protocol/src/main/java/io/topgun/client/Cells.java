@@ -10,6 +10,7 @@ import io.topgun.crdt.OrTag;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import java.util.List;
+import java.util.Optional;
 
 /** What a client asks of cells of any kind. */
 final class Cells {
@@ -19,6 +20,15 @@ final class Cells {
     @SuppressWarnings("ReferenceEquality") // a cell to which nothing is added is the same instance
     static boolean contains(Cell cell, Cell other) {
         return Kinds.merge(cell, other) == cell;
+    }
+
+    static Cell merge(Optional<Cell> some, Cell cell) {
+        return some.map(other -> Kinds.merge(other, cell)).orElse(cell);
+    }
+
+    /** Whether it is an object's tombstone. */
+    static boolean isRemoved(Cell cell) {
+        return cell instanceof FieldsCell object && object.hasBase() && !object.isPresent();
     }
 
     /** Whether an application sees the same in two cells, as far as can be told: a removed tag and how a sum was come by are no news. */

@@ -146,33 +146,28 @@ final class OpenMap {
 
     /** Also in a selection that a later write takes the entry out of: the DELTA of this one would bring it in for a moment. */
     private void keepInView(String key, Cell delta, boolean isOverruled) {
-        Cell now = known(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
+        Cell now = Cells.merge(known(key), delta);
         // Earlier writes go in their time: or who writes on would be shown for good what has lost.
-        Cell later = sent(key).map(cell -> Kinds.merge(cell, delta)).orElse(delta);
-        if (isOverruled) {
-            receding.remember(this, key, delta);
-        }
-        boolean followsLost =
-                delta instanceof FieldsCell && receding.remembered(this, key).isPresent();
+        Cell later = Cells.merge(sent(key).flatMap(cell -> behindFarewells(key, cell)), delta);
+        receding.remember(this, key, delta, isOverruled);
+        boolean followsOverruled = receding.recent().isOverruledBeyond(this, key, later);
         for (Replica replica : replicas) {
             if (!replica.isSelection()) {
                 continue;
             }
-            // A write that stands makes up for one before it only if it brings the entry there by itself.
-            boolean hasLost = isOverruled || (followsLost && !replica.expects(later));
-            if (hasLost && enters(replica, key, now)) {
+            Optional<Cell> shown = receding.shown(replica, key);
+            // Writes that stand make up for one before them only if they bring the entry there by themselves.
+            boolean needsEntry = isOverruled
+                    || (followsOverruled
+                            && (receding.needsEntry(replica, key) || !replica.expects(Cells.merge(shown, later))));
+            if (needsEntry && replica.confirmedCell(key).isEmpty()) {
                 receding.lift(replica, key);
-            } else if (receding.shown(replica, key).isPresent()) {
-                receding.keep(replica, key, later, hasLost);
+            } else if (shown.isPresent()) {
+                receding.keep(replica, key, later, needsEntry);
             } else if (replica.expects(now) || replica.concerns(key)) {
-                receding.keep(replica, key, now, hasLost);
+                receding.keep(replica, key, now, needsEntry);
             }
         }
-    }
-
-    /** Whether a selection that was not sent an entry shows it, or would as it is now. */
-    private static boolean enters(Replica selection, String key, Cell now) {
-        return selection.confirmedCell(key).isEmpty() && (selection.concerns(key) || selection.expects(now));
     }
 
     private boolean hasSelection() {
@@ -210,26 +205,36 @@ final class OpenMap {
     Optional<Cell> known(String key) {
         Stream<Cell> untold = replicas.stream()
                 .flatMap(replica -> receding.shown(replica, key).filter(kept -> replica.lends(key, kept)).stream());
-        return Stream.concat(sent(key).stream(), untold).reduce(Kinds::merge);
+        return Stream.concat(sent(key).stream(), untold)
+                .reduce(Kinds::merge)
+                .map(cell -> Cells.isRemoved(cell)
+                        ? cell
+                        : Cells.merge(receding.recent().get(this, key), cell))
+                .flatMap(cell -> behindFarewells(key, cell));
     }
 
-    /** An entry as a selection knows it, but no older than an own write that has lost: an update of a value writes all of it back. */
-    Cell atLeastOwn(String key, Cell known) {
-        return receding.remembered(this, key)
-                .map(own -> Kinds.merge(known, own))
-                .orElse(known);
-    }
-
-    /** What any replica has of an entry, or has had before it left a selection. */
+    /** What any replica has of an entry, or has had before it left the selections. */
     private Optional<Cell> sent(String key) {
-        return first(key, slice -> slice.get(key)).or(() -> first(key, slice -> slice.unselected(key)));
+        return inAll(key, slice -> slice.get(key))
+                .findFirst()
+                .or(() -> inAll(key, slice -> slice.unselected(key)).reduce(Kinds::merge));
     }
 
-    private Optional<Cell> first(String key, Function<Slice, Optional<Cell>> look) {
+    /** Nothing is known of an object that has left some selection as it was set anew. */
+    private Optional<Cell> behindFarewells(String key, Cell cell) {
+        if (!(cell instanceof FieldsCell object)) {
+            return Optional.of(cell);
+        }
+        FieldsCell last = inAll(key, slice -> slice.farewell(key))
+                .filter(FieldsCell.class::isInstance)
+                .map(FieldsCell.class::cast)
+                .reduce(object, FieldsCell::merge);
+        return last.baseTime() == object.baseTime() || !last.isPresent() ? Optional.of(last) : Optional.empty();
+    }
+
+    private Stream<Cell> inAll(String key, Function<Slice, Optional<Cell>> look) {
         int partition = Partitions.of(key);
-        return replicas.stream()
-                .flatMap(replica -> look.apply(replica.slice(partition)).stream())
-                .findFirst();
+        return replicas.stream().flatMap(replica -> look.apply(replica.slice(partition)).stream());
     }
 
     /** What they have gone on from is in view no more. */
@@ -240,15 +245,14 @@ final class OpenMap {
     /** The confirmed cell of a key is another one in some replica: those that lack it may show what is written to it. */
     void onReplaced(Replica where, String key, Optional<Cell> before, Optional<Cell> after) {
         if (where.isSelection() && after.isEmpty()) {
-            receding.forgetOverruled(where, key); // a comparison does not tell the stamp of what has outdone it
+            receding.onLeft(where, key); // a comparison does not tell the stamp of what has taken it away
+        } else if (where.isSelection() && before.isEmpty()) {
+            after.ifPresent(cell -> receding.onEntered(where, key, cell));
         }
         for (Replica other : replicas) {
             if (other != where && other.isBorrowing(key)) {
                 Optional<Cell> kept = receding.shown(where, key);
-                other.replaced(
-                        key,
-                        before,
-                        after.map(cell -> kept.map(it -> Kinds.merge(cell, it)).orElse(cell)));
+                other.replaced(key, before, after.map(cell -> Cells.merge(kept, cell)));
             }
         }
     }

@@ -28,21 +28,19 @@ final class Receding {
     private final Map<Entry, Deque<Shown>> all = new LinkedHashMap<>();
     /** Those of each entry as one: they may be hundreds, and are asked for with each write. */
     private final Map<Entry, Cell> merged = new HashMap<>();
-    /** Own writes that are overruled, shown or not. */
-    private final Map<Lost, Shown> lost = new HashMap<>();
+
+    private final RecentWrites recent = new RecentWrites();
 
     private boolean lags;
 
-    private record Lost(OpenMap map, String key) {}
-
     private static final class Shown implements Replica.Delta {
         final Cell cell;
-        final boolean isOverruled;
+        final boolean needsEntry;
         long untilMs;
 
-        Shown(Cell cell, boolean isOverruled, long untilMs) {
+        Shown(Cell cell, boolean needsEntry, long untilMs) {
             this.cell = cell;
-            this.isOverruled = isOverruled;
+            this.needsEntry = needsEntry;
             this.untilMs = untilMs;
         }
 
@@ -79,10 +77,10 @@ final class Receding {
     /**
      * Keeps in view what a server has, and is expected to send to this replica; in place of what it holds, as each may be a whole entry.
      *
-     * @param isOverruled whether it has something later, too
+     * @param needsEntry whether it goes when the entry leaves, as the server may have something later of which it tells nothing here
      */
-    void keep(Replica replica, String key, Cell cell, boolean isOverruled) {
-        Shown shown = new Shown(cell, isOverruled, elapsedMs.getAsLong() + SHOWN_FOR_MS);
+    void keep(Replica replica, String key, Cell cell, boolean needsEntry) {
+        Shown shown = new Shown(cell, needsEntry, elapsedMs.getAsLong() + SHOWN_FOR_MS);
         replica.lay(key, shown);
         Entry entry = new Entry(replica, key);
         merged.merge(entry, cell, Kinds::merge);
@@ -115,22 +113,34 @@ final class Receding {
         Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
     }
 
-    /** Has in mind an own write that has lost, for as long as it would be shown. */
-    void remember(OpenMap map, String key, Cell own) {
-        Cell cell = remembered(map, key).map(before -> Kinds.merge(before, own)).orElse(own);
-        lost.put(new Lost(map, key), new Shown(cell, true, elapsedMs.getAsLong() + SHOWN_FOR_MS));
+    /** Has in mind a write that the server has taken, for as long as it would be shown. */
+    void remember(OpenMap map, String key, Cell write, boolean isOverruled) {
+        recent.add(map, key, write, isOverruled, elapsedMs.getAsLong());
     }
 
-    Optional<Cell> remembered(OpenMap map, String key) {
-        return Optional.ofNullable(lost.get(new Lost(map, key))).map(Shown::cell);
+    RecentWrites recent() {
+        return recent;
     }
 
-    /** Takes from view what a replica keeps of a key, if the last of that is overruled. */
-    void forgetOverruled(Replica replica, String key) {
-        Deque<Shown> ofEntry = all.isEmpty() ? null : all.get(new Entry(replica, key));
-        if (ofEntry != null && ofEntry.getFirst().isOverruled) {
-            forget(replica, key);
+    /** A selection was sent an entry, which may be from before own writes that did not concern it. */
+    void onEntered(Replica selection, String key, Cell entry) {
+        Optional<Cell> shown = shown(selection, key);
+        recent.get(selection.map(), key)
+                .filter(own -> !Cells.contains(Cells.merge(shown, entry), own))
+                .ifPresent(own -> keep(selection, key, own, shown.isEmpty() || needsEntry(selection, key)));
+    }
+
+    /** A selection has an entry no more. */
+    void onLeft(Replica selection, String key) {
+        if (needsEntry(selection, key)) {
+            forget(selection, key);
         }
+    }
+
+    /** Whether the last that a replica keeps in view of a key does. */
+    boolean needsEntry(Replica replica, String key) {
+        Deque<Shown> ofEntry = all.isEmpty() ? null : all.get(new Entry(replica, key));
+        return ofEntry != null && ofEntry.getFirst().needsEntry;
     }
 
     /** Whether changes wait at the server. */
@@ -143,7 +153,7 @@ final class Receding {
         long nowMs = elapsedMs.getAsLong();
         all.forEach((entry, ofEntry) -> drop(entry.replica(), entry.key(), ofEntry, nowMs));
         all.values().removeIf(Deque::isEmpty);
-        lost.values().removeIf(own -> isOver(own, nowMs));
+        recent.dropUpTo(nowMs - SHOWN_FOR_MS - (lags ? LAG_MS_MAX : 0));
     }
 
     private boolean isOver(Shown shown, long nowMs) {

@@ -196,7 +196,7 @@ final class Replica {
 
     /** The same, though it may not be selected here: what is written to a key depends on what it holds. */
     Optional<Cell> known(String key) {
-        return selection.isEmpty() ? cell(key) : turns.call(() -> underNext(key).map(it -> map.atLeastOwn(key, it)));
+        return selection.isEmpty() ? cell(key) : turns.call(() -> underNext(key));
     }
 
     /** What the next delta of a key goes over. */

@@ -91,6 +91,27 @@ class OverruledWritesTest {
     }
 
     @Test
+    void shouldLeaveAMoveThatStandsInViewUnderAnEditThatStands() {
+        begin(board.set(TODO));
+        write(board.update(Map.of("note", "Lost")), true);
+        write(board.update(Map.of("list", "doing")), false);
+        write(board.update(Map.of("text", "Oat milk")), false);
+        board.assertShown(Optional.empty(), Optional.of(Map.of("list", "doing", "text", "Oat milk", "note", "Lost")));
+    }
+
+    @Test
+    void shouldStayOverAnOlderChangeForAsLongAsNoNodeCanTellMore() {
+        board.goLive();
+        board.happen(asValue(TODO));
+        write(asValue(OAT), true);
+        board.subscriptions.on(board.node.changes.remove());
+        board.todos.interrupt();
+        board.nowMs += 10_000;
+        board.receding.drop();
+        assertEquals(Optional.of(OAT), board.todos.known(KEY).flatMap(board.codec::read));
+    }
+
+    @Test
     void shouldStillOutdoAnOwnMoveBeforeIt() {
         begin(board.set(TODO));
         write(board.update(Map.of("list", "doing")), false);
@@ -129,7 +150,7 @@ class OverruledWritesTest {
         }
         board.nowMs += 10_000;
         board.receding.drop();
-        assertEquals(Optional.empty(), board.receding.remembered(board.map, KEY));
+        assertEquals(Optional.empty(), board.receding.recent().get(board.map, KEY));
     }
 
     @Test

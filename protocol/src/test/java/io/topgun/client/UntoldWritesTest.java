@@ -3,6 +3,7 @@ package io.topgun.client;
 import static io.topgun.client.Board.KEY;
 import static io.topgun.client.Board.TODO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Kinds;
@@ -45,6 +46,41 @@ class UntoldWritesTest {
         board.happen(EntryCodec.delete(Optional.empty()));
         board.tell();
         board.write(board.todos, KEY, board.update(Map.of("list", "doing")));
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldNotShowWhatItHasDeletedWhenAnEarlierChangeBringsItIntoAnotherSelection() {
+        board.happen(board.set(TODO));
+        board.tell();
+        board.goLive();
+        board.happen(board.update(Map.of("list", "doing")));
+        writeAndAnswer(EntryCodec.delete(Optional.empty()));
+        board.subscriptions.on(board.node.changes.remove());
+        board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldHaveInMindOnlyTheLastOfManyWritesThatNoSelectionShows() {
+        board.goLive();
+        int textBytes = 100_000;
+        int writes = RecentWrites.BYTES_MAX / textBytes + 1;
+        for (int i = 0; i < writes; i++) {
+            board.write(board.todos, "k" + i, board.set(Map.of("list", "done", "text", "x".repeat(textBytes))));
+            board.answer(true);
+        }
+        assertEquals(Optional.empty(), board.receding.recent().get(board.map, "k0"));
+        assertTrue(board.receding.recent().get(board.map, "k" + writes / 10).isPresent());
+    }
+
+    @Test
+    void shouldNotMoveBackWhatWasRemovedInAnotherSelection() {
+        board.goLive();
+        board.happen(board.set(TODO));
+        board.happen(board.update(Map.of("list", "doing")));
+        board.happen(EntryCodec.delete(Optional.empty()));
+        board.tell();
+        board.write(board.todos, KEY, board.update(Map.of("list", "todo")));
         board.assertShown(Optional.empty(), Optional.empty());
     }
 
