@@ -138,9 +138,9 @@ final class Uplink {
             return Arrival.NOTHING;
         }
         hasTicked = false;
-        Arrival arrival = received < due ? skipTo(due) : Arrival.NOTHING;
+        boolean isLost = received < due;
         due = Math.max(due, sent);
-        return arrival;
+        return isLost ? skipTo(due) : Arrival.NOTHING;
     }
 
     void tick() {
@@ -186,8 +186,8 @@ final class Uplink {
     }
 
     /**
-     * Gives up all up to a number, also what has come between the gaps: told behind the comparison, it could bring an entry to a selection
-     * that has left it in a gap.
+     * Gives up all up to a number, also what has come between the gaps and behind them: told behind the comparison, it could bring an
+     * entry to a selection that has left it in a gap, or while nobody wanted that selection.
      */
     private Arrival skipTo(long number) {
         early.headMap(number, true).clear();

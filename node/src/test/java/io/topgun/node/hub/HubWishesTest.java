@@ -56,6 +56,24 @@ class HubWishesTest {
     }
 
     @Test
+    void shouldNotTellBehindAComparisonWhatHasWaitedSinceBeforeThePromise() {
+        comes("busy");
+        Hubs.Listener first = comes(SELECTION);
+        hubs.losing = true;
+        b.publish(new Change.Merged(3, ++seq, Set.of("busy"), List.of(), Hubs.NO_CELLS));
+        hubs.settle();
+        hubs.losing = false;
+        tick();
+        assertEquals(List.of(SELECTION), forwarded(SELECTION), "an entry enters, and waits behind the gap");
+        a.run(new Hub.NoInterest(first, OptionalLong.empty(), Set.of(SELECTION)));
+        comes("other");
+        assertEquals(List.of(), forwarded(SELECTION), "it leaves");
+        Hubs.Listener second = comes(SELECTION);
+        tick();
+        assertEquals(List.of(), second.seqs());
+    }
+
+    @Test
     void shouldTellOnlyTheMapsThatHaveComeAndGone() {
         comes(IntStream.range(0, 1_000).mapToObj(user -> "notes:" + user).toArray(String[]::new));
         a.run(new Hub.NoInterest(comes("gone"), OptionalLong.empty(), Set.of("gone")));

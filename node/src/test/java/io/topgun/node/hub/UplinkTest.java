@@ -49,9 +49,10 @@ class UplinkTest {
         link.tick();
         link.onConfirmed(0, 1, 3);
         arrive(4);
+        arrive(5);
         link.tick();
         assertEquals(
-                List.of(4L),
+                List.of(5L),
                 link.onConfirmed(0, 1, 4).changes().stream().map(Forward::seq).toList());
     }
 
