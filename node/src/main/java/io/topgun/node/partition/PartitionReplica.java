@@ -368,11 +368,12 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         timers.startTimerWithFixedDelay(
                 new FrontierTick(), settings.firstFrontierLook(partition), settings.frontierEvery());
         lookLater();
-        presence.enter();
-        replicator.recovered(state, presence::tell);
         if (replicator.handOver().isBegun()) {
+            presence.handOver(); // before it is known: its heirs have been told what they owe
             context.getSelf().tell(new Stop());
         }
+        presence.enter();
+        replicator.recovered(state, presence::tell);
     }
 
     private void leave(PartitionState state) {
