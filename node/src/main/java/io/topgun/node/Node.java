@@ -119,8 +119,7 @@ final class Node {
         clock = NodeClock.system(ClockSettings.of(settings.section("clock")));
         seeds = Seeds.in(settings.dataDir());
         KeptPort port = new KeptPort(settings.dataDir().resolve("cluster-port"));
-        boolean isAnyPort = settings.cluster().port() == 0;
-        Config config = isAnyPort && seeds.knowsOthers()
+        Config config = settings.cluster().port() == 0 && seeds.knowsOthers()
                 ? settings.withClusterPort(port.ifFree(settings.cluster().host()))
                 : settings.config();
         system = ActorSystem.create(Behaviors.empty(), settings.cluster().name(), config);
@@ -134,9 +133,7 @@ final class Node {
         directory = DistributedDirectory.start(system, self(membership.self(), store), membership.lastSeen(seeds));
         troubles = new Troubles(store, clock, membership, directory);
         space = new DiskSpace(storeDir.toFile());
-        if (isAnyPort) {
-            port.keep(system.address().getPort().orElseThrow());
-        }
+        port.keep(system.address().getPort().orElseThrow());
         vacancies = Vacancies.of(settings.cluster(), directory::latestRoster);
         readiness = new Readiness(directory, settings.cluster().replicas(), vacancies::awaited);
         locks = Locks.of(system, directory, settings.dataDir().resolve("locks"), store.storeId());
@@ -319,6 +316,9 @@ final class Node {
 
     /** Apart from the watch: on a disk in a network this may hang, too. */
     private void tellNotices(int wanted) {
+        if (membership.isEnding()) {
+            return; // a store that was closed would read like one that has failed
+        }
         int withoutRoom = Room.of(directory.view()).lackedBy(wanted).size();
         notices.look(whyNotReady(), vacancies.awaited(), space.look(), withoutRoom)
                 .forEach(notice -> LOG.atLevel(notice.level()).log(notice.text()));

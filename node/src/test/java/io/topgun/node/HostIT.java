@@ -78,6 +78,19 @@ class HostIT {
         assertTrue(joinAddress("").startsWith("127.0.0.2:"));
     }
 
+    /** The nodes of {@code topgun cluster} are given one. On others each would be a cluster of its own for good. */
+    @Test
+    @Tag("slow")
+    void shouldStayAtThePortThatItWasGivenWhenItIsStartedWithoutOne() throws Exception {
+        int port = NodeProcess.freePort();
+        try (NodeProcess first = NodeProcess.start(dir.resolve("first"), "");
+                NodeProcess second = startAtHost("--cluster-port " + port + " --join " + first.joinAddress())) {
+            assertEquals("127.0.0.2:" + port, second.joinAddress());
+            await().until(() -> Files.exists(dir.resolve("data/members")));
+        }
+        assertEquals("127.0.0.2:" + port, joinAddress(""));
+    }
+
     @Test
     @Tag("slow")
     void shouldNotTakeTheHostOfClientsForTheClusterWhereTheFileHasAnother() throws Exception {

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster port of a node that was given none. Once it has been in a cluster it takes the same one again: behind a stop of all, nodes on
+ * The cluster port that a node had last. One that has been in a cluster and is given none takes it again: behind a stop of all, nodes on
  * new ones would not find each other, and each would begin a cluster of its own.
  */
 public final class KeptPort {
