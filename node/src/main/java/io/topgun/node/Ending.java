@@ -89,7 +89,8 @@ final class Ending {
         }
         if (membership.isDowned()) {
             System.err.println(
-                    "The cluster goes on without this node: it was not heard of for too long, or had no majority."
+                    "The cluster goes on without this node: it was not heard of for too long, had no majority, or has met a"
+                            + " greater cluster."
                             + " Start it again: it keeps what it has and catches up.");
             if (!isEnded) {
                 Runtime.getRuntime().halt(DOWNED); // an exit would wait for what does not end

@@ -34,6 +34,9 @@ public final class BackupCommand {
                 return 2;
             }
         }
+        if (!NodeRequest.isAddress("backup", url)) {
+            return 2;
+        }
         try {
             return isForAll ? backUpAll(url) : backUp(url, "");
         } catch (IOException | IllegalArgumentException e) {

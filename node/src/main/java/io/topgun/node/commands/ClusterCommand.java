@@ -51,7 +51,10 @@ public final class ClusterCommand {
 
     private int run() throws IOException, InterruptedException {
         for (int node = 1; node <= options.nodes(); node++) {
-            refuseIfTaken(ClusterOptions.host(node), options.clusterPort());
+            // The others would join whoever is there, as one that runs as a service: their data would merge for good.
+            refuseIfTaken(ClusterOptions.host(node), options.clusterPort(), "--cluster-port");
+            // They would wait for the first node for ever.
+            refuseIfTaken(ClusterOptions.host(node), options.port(), "--port");
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         for (int node = 1; node <= options.nodes(); node++) {
@@ -70,14 +73,13 @@ public final class ClusterCommand {
         }
     }
 
-    /** Else the other nodes would join whoever is there, as one that runs as a service: their data would merge for good. */
-    private static void refuseIfTaken(String host, int port) throws IOException {
+    private static void refuseIfTaken(String host, int port, String flag) throws IOException {
         try {
             new ServerSocket(port, 1, InetAddress.getByName(host)).close();
         } catch (IOException e) {
             throw new IOException(
-                    "cannot use " + host + ":" + port + " for the cluster: " + e.getMessage()
-                            + ". Choose another port with --cluster-port, or make that address.",
+                    "cannot use " + host + ":" + port + ": " + e.getMessage() + ". Choose another port with " + flag
+                            + ", or make that address.",
                     e);
         }
     }

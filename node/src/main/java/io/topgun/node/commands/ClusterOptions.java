@@ -16,6 +16,7 @@ record ClusterOptions(int nodes, Path data, int port, int clusterPort, List<Stri
             usage: topgun cluster N [--data DIR] [--port PORT] [--cluster-port PORT] [--config FILE]
             """;
     private static final int NODES_MAX = 9;
+    private static final int PORT_MAX = 65_535;
 
     static ClusterOptions parse(List<String> args) {
         if (args.isEmpty() || !args.getFirst().matches("[1-" + NODES_MAX + "]")) {
@@ -32,13 +33,21 @@ record ClusterOptions(int nodes, Path data, int port, int clusterPort, List<Stri
             String value = args.get(i + 1);
             switch (args.get(i)) {
                 case "--data" -> data = Path.of(value);
-                case "--port" -> port = Integer.parseInt(value);
-                case "--cluster-port" -> clusterPort = Integer.parseInt(value);
+                case "--port" -> port = port(args.get(i), value);
+                case "--cluster-port" -> clusterPort = port(args.get(i), value);
                 case "--config", "--page" -> passed.addAll(List.of(args.get(i), value));
                 default -> throw new IllegalArgumentException("unknown flag " + args.get(i));
             }
         }
         return new ClusterOptions(Integer.parseInt(args.getFirst()), data, port, clusterPort, List.copyOf(passed));
+    }
+
+    /** Not 0: each node would take another one, which nobody is told. */
+    private static int port(String flag, String value) {
+        if (!value.matches("[1-9][0-9]{0,4}") || Integer.parseInt(value) > PORT_MAX) {
+            throw new IllegalArgumentException(flag + " takes 1 to " + PORT_MAX + ", not " + value);
+        }
+        return Integer.parseInt(value);
     }
 
     static String host(int node) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.topgun.client.ClientSettings;
 import io.topgun.client.Live;
 import io.topgun.client.TopGunClient;
+import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command {@code export}: prints a map as JSON Lines, by key, which {@code import} takes. Exit code 0, 1 if there is no node that gives
@@ -62,6 +64,9 @@ public final class ExportCommand {
         }
         CLIENT.setLevel(Level.WARNING); // nobody asked whom it is connected to
         String url = hasUrl ? args.get(2) : NodeRequest.URL;
+        if (!NodeRequest.isAddress("export", url)) {
+            return 2;
+        }
         // Not System.out, which would say nothing of a disk that is full.
         try (OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out))) {
             String token = System.getenv("TOPGUN_TOKEN");
@@ -72,13 +77,21 @@ public final class ExportCommand {
             System.err.println(
                     "topgun export: " + url + " does not answer, or is not ready: topgun status --url " + url);
         } catch (ExecutionException e) {
-            System.err.println("topgun export: " + e.getCause());
+            System.err.println("topgun export: " + reason(e.getCause()));
         } catch (IOException | ProtocolException | IllegalArgumentException e) {
             System.err.println("topgun export: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return 1;
+    }
+
+    private static String reason(@Nullable Throwable failure) {
+        if (!(failure instanceof ProtocolException refused)) {
+            return String.valueOf(failure);
+        }
+        String hint = refused.code() == ErrorCode.UNAUTHENTICATED ? "\n" + NodeRequest.SET_TOKEN : "";
+        return refused.code() + ": " + refused.getMessage() + hint;
     }
 
     /** A client has one kind of map under a name. All connect at once, to hear of the other nodes while the first is there. */

@@ -1,5 +1,6 @@
 package io.topgun.node.commands;
 
+import io.topgun.protocol.Addresses;
 import io.topgun.protocol.Bearer;
 import java.io.IOException;
 import java.net.URI;
@@ -20,8 +21,20 @@ import java.util.concurrent.TimeoutException;
  */
 record NodeRequest(String method, URI url, Duration patience) {
     static final String URL = "http://127.0.0.1:8080";
+    static final String SET_TOKEN = "Set TOPGUN_TOKEN to one of the node's topgun.auth.tokens.";
 
     private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(5);
+
+    /** Whether it can be the address of a node; if not, a command says so. */
+    static boolean isAddress(String command, String url) {
+        try {
+            Addresses.sync(url);
+            return true;
+        } catch (IllegalArgumentException e) {
+            System.err.println("topgun " + command + ": not an http:// or https:// address: " + url);
+            return false;
+        }
+    }
 
     /** The address of a route of the node at another address, which may be that of its socket: behind a prefix clients need that. */
     static URI route(String node, String route) {
@@ -76,7 +89,7 @@ record NodeRequest(String method, URI url, Duration patience) {
                     + ", with status " + answer.statusCode() + ".");
         }
         if (answer.statusCode() == 401) {
-            System.err.println("Set TOPGUN_TOKEN to one of the node's topgun.auth.tokens.");
+            System.err.println(SET_TOKEN);
         }
         if (System.out.checkError()) {
             System.err.println("The output cannot be written.");

@@ -28,6 +28,9 @@ public final class StatusCommand {
                 return 2;
             }
         }
+        if (!NodeRequest.isAddress("status", url)) {
+            return 2;
+        }
         try {
             URI route = NodeRequest.route(url, "/status" + (json ? "?format=json" : ""));
             return NodeRequest.print(new NodeRequest("GET", route, PATIENCE).send());

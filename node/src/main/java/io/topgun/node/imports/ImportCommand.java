@@ -1,7 +1,9 @@
 package io.topgun.node.imports;
 
+import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.ProtocolException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.zip.ZipException;
 
 /** The command {@code import}: exit code 0 if every row is in the map, 1 if not, 2 if misused. */
 public final class ImportCommand {
@@ -52,9 +55,11 @@ public final class ImportCommand {
         }
         try {
             return report(options, execute(options));
+        } catch (EOFException | ZipException e) {
+            err.println("topgun import: " + options.file() + " is cut short, or not packed by gzip");
         } catch (IOException | ProtocolException e) {
             err.println("topgun import: " + reason(e));
-            err.println("Run the same command again to go on.");
+            err.println(advice(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             err.println("topgun import: interrupted");
@@ -66,6 +71,12 @@ public final class ImportCommand {
         return e instanceof ProtocolException refused
                 ? "the node refuses: " + refused.code() + ": " + refused.getMessage()
                 : String.valueOf(e.getMessage());
+    }
+
+    private static String advice(Exception e) {
+        return e instanceof ProtocolException refused && refused.code() == ErrorCode.UNAUTHENTICATED
+                ? "Set TOPGUN_TOKEN to a token that the node takes."
+                : "Run the same command again to go on.";
     }
 
     private Ended execute(ImportOptions options) throws IOException, InterruptedException {

@@ -34,6 +34,7 @@ public record ClusterSettings(
     private static final int REPLICAS_MIN = 2;
 
     private static final int REPLICAS_MAX = 9;
+    private static final int PORT_MAX = 65_535;
 
     private static final Duration KEEP_MOVED_MIN = Duration.ofSeconds(1);
 
@@ -59,11 +60,20 @@ public record ClusterSettings(
             throw new SettingsException(
                     "Invalid setting: topgun.cluster.host is " + host + ": take its address, or a name without _");
         }
-        for (String seed : seeds) {
-            if (!seed.matches("([^\\s:]+|\\[\\S+]):[0-9]{1,5}")) {
-                throw new SettingsException(
-                        "Invalid setting: the node to join is " + seed + ", not HOST:PORT or [IPv6]:PORT");
-            }
+        seeds.forEach(ClusterSettings::checkSeed);
+    }
+
+    private static void checkSeed(String seed) {
+        String invalid = "Invalid setting: the node to join is " + seed;
+        if (!seed.matches("([^\\s:]+|\\[\\S+]):[0-9]{1,5}")) {
+            throw new SettingsException(invalid + ", not HOST:PORT or [IPv6]:PORT");
+        }
+        int port = Integer.parseInt(seed.substring(seed.lastIndexOf(':') + 1));
+        if (port < 1 || port > PORT_MAX) {
+            throw new SettingsException(invalid + ": a port is 1 to " + PORT_MAX);
+        }
+        if (seed.contains("_")) {
+            throw new SettingsException(invalid + ": take its address, or a name without _");
         }
     }
 

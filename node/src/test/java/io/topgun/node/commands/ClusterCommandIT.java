@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 @Timeout(120)
@@ -35,19 +37,21 @@ class ClusterCommandIT {
         assertTrue(output.contains("topgun.http.prot"), output);
     }
 
-    /** The others would join whoever is there, as a node that runs as a service, and serve its data without a token. */
-    @Test
-    void shouldStartNoNodeWhenTheClusterPortOfOneIsTaken(@TempDir Path dir) throws Exception {
+    /** The others would join whoever is there, as a node that runs as a service, and serve its data without a token; or wait for ever. */
+    @ParameterizedTest
+    @CsvSource({"--cluster-port, --port", "--port, --cluster-port"})
+    void shouldStartNoNodeWhenAPortOfOneIsTaken(String flag, String other, @TempDir Path dir) throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             List<String> command = NodeProcess.command();
             command.addAll(List.of("cluster", "2", "--data", dir.toString()));
-            command.addAll(List.of("--port", Integer.toString(NodeProcess.freePort())));
-            command.addAll(List.of("--cluster-port", Integer.toString(taken.getLocalPort())));
+            command.addAll(List.of(other, Integer.toString(NodeProcess.freePort())));
+            command.addAll(List.of(flag, Integer.toString(taken.getLocalPort())));
             Process cluster =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             try {
                 String said = String.valueOf(cluster.inputReader().readLine());
                 assertTrue(said.contains("cannot use 127.0.0.1:" + taken.getLocalPort()), said);
+                assertTrue(said.contains("with " + flag), said);
                 assertEquals(1, cluster.waitFor());
                 assertFalse(Files.exists(dir.resolve("2")));
             } finally {

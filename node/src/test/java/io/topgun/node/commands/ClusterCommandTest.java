@@ -48,7 +48,18 @@ class ClusterCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0", "10", "three", "3 --data", "3 --speed 9", "3 --port many"})
+    @ValueSource(
+            strings = {
+                "",
+                "0",
+                "10",
+                "three",
+                "3 --data",
+                "3 --speed 9",
+                "3 --port many",
+                "3 --port 0",
+                "3 --cluster-port 65536"
+            })
     void shouldRefuseWhatItDoesNotUnderstand(String line) {
         List<String> args = List.of(line.split(" ", -1));
         assertThrows(IllegalArgumentException.class, () -> ClusterOptions.parse(args));

@@ -89,6 +89,15 @@ class NodeRequestTest {
         }
     }
 
+    @Test
+    void shouldCallItMisuseWhenAnAddressLacksItsScheme() {
+        for (String url : List.of("127.0.0.1:8080", "localhost:8080")) {
+            assertTrue(complaintOfBackup(2, "--url", url).contains("not an http://"));
+            assertEquals(2, StatusCommand.run(List.of("--url", url)));
+            assertEquals(2, ExportCommand.run(List.of("m", "--url", url)));
+        }
+    }
+
     private static String complaintOfBackup(int exitCode, String... args) {
         PrintStream before = System.err;
         ByteArrayOutputStream said = new ByteArrayOutputStream();

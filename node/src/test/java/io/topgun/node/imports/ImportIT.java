@@ -109,6 +109,13 @@ class ImportIT {
         assertEquals(7, new CborReader(seven.value().orElseThrow()).integer());
     }
 
+    @Test
+    void shouldNameAPackedFileThatIsCutShortAndNotAskToRunItAgain() throws Exception {
+        Run run = startImport(Files.createFile(directory.resolve("empty.gz")), "values", ".");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.output().strip().endsWith("empty.gz is cut short, or not packed by gzip"), run.output());
+    }
+
     /** Makes a key a counter, whose place no row takes. */
     private void count(String map, String key) {
         try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port)) {

@@ -149,6 +149,8 @@ class NodeSettingsTest {
     void shouldRefuseWhatCannotBeTheAddressOfANode() throws IOException {
         assertTrue(refusal("topgun.cluster.host = grid_1").contains("a name without _"));
         assertTrue(refusal("topgun.cluster.seeds = [\"::1:7270\"]").contains("[IPv6]:PORT"));
+        assertTrue(refusal("topgun.cluster.seeds = [\"a:99999\"]").contains("1 to 65535"));
+        assertTrue(refusal("topgun.cluster.seeds = [\"my_host:7270\"]").contains("without _"));
         assertEquals(
                 List.of("[::1]:7270"),
                 load("topgun.cluster.seeds = [\"[::1]:7270\"]").cluster().seeds());
