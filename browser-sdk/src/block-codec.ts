@@ -123,7 +123,7 @@ export function readBlock(reader: CborReader, isLazy?: boolean): Block {
   const entries: Entry[] = [];
   for (let i = 3; i < length; i += 2) {
     const map = reader.text();
-    if (!isReadName(map, reader.limits)) throw malformed('a name that no map has');
+    if (!isReadName(map, reader.limits)) throw malformed('no map name');
     const count = reader.array();
     for (let j = 0; j < count; j++) {
       entries.push(readEntry(reader, map, refs));

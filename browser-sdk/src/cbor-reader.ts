@@ -196,7 +196,7 @@ export class CborReader {
   }
 
   #skipItem(depthLeft: number): void {
-    if (this.#skip(depthLeft)) throw malformed('a break out of place');
+    if (this.#skip(depthLeft)) throw malformed('not a value');
   }
 
   #skipIndefinite(major: number, depthLeft: number): boolean {

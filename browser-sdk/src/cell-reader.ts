@@ -53,7 +53,7 @@ function readCell(reader: CborReader, length: number, refs: ReadRefs): Cell {
     case COUNTER:
       return readCounter(reader, length, refs);
     default:
-      throw new TopGunError('UNKNOWN_KIND', 'a cell of an unknown kind');
+      throw new TopGunError('UNKNOWN_KIND', 'an unknown kind');
   }
 }
 

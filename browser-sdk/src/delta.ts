@@ -144,7 +144,7 @@ export function countDelta(
   limits: Limits,
 ): CounterCell {
   if (!Number.isSafeInteger(by) || by === 0)
-    throw invalidValue('to count takes a whole number, not 0');
+    throw invalidValue('to count takes an integer other than 0');
   const own = sharesIn(last).find((it) => it.stamp.ms > stamp.ms - (SHARE_MS - SHARE_MARGIN_MS));
   if (!own && sharesIn(cell).length >= limits.sharesMax) {
     throw new TopGunError('TOO_MANY_FIELDS', 'too many have counted here');

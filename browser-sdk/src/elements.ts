@@ -58,7 +58,7 @@ export const map: Element<string> = {
   write: text.write,
   read: (reader) => {
     const name = reader.text();
-    if (!isReadName(name, reader.limits)) throw malformed('a name that no map has');
+    if (!isReadName(name, reader.limits)) throw malformed('no map name');
     return name;
   },
 };

@@ -226,7 +226,7 @@ export class IndexedDbStore implements Store {
   /** The connection, made anew if the browser has closed it, as when the site's data was deleted. */
   async #connect(): Promise<IDBDatabase> {
     if (this.#users === 0 || this.#isForgotten) throw new Error('the store is not open');
-    if (this.#database) return await this.#database;
+    if (this.#database) return this.#database;
     const opening = answered(indexedDB.open(this.#name, 1));
     this.#database = opening;
     const forget = (): void => {

@@ -55,14 +55,13 @@ function isToBeTouched(replica: Replica, key: string): boolean {
 
 function lifeFrom({ ttlMs, maxIdleMs }: SetOptions, stamp: Stamp): Life {
   if (ttlMs === undefined && maxIdleMs === undefined) return FOREVER;
-  const expiresMs = ttlMs === undefined ? 0 : stamp.ms + wholeMs('ttlMs', ttlMs);
-  const idleMs = maxIdleMs === undefined ? 0 : wholeMs('maxIdleMs', maxIdleMs);
-  if (expiresMs > MS_MAX) throw invalidValue('ttlMs too great');
+  const expiresMs = ttlMs === undefined ? 0 : stamp.ms + wholeMs('ttlMs', ttlMs, stamp.ms);
+  const idleMs = maxIdleMs === undefined ? 0 : wholeMs('maxIdleMs', maxIdleMs, 0);
   return { expiresMs, idleMs, touchedMs: idleMs && stamp.ms };
 }
 
-function wholeMs(name: string, ms: number): number {
+function wholeMs(name: string, ms: number, fromMs: number): number {
   const whole = Math.ceil(ms);
-  if (typeof ms === 'number' && whole > 0 && whole <= MS_MAX) return whole;
+  if (typeof ms === 'number' && whole > 0 && fromMs + whole <= MS_MAX) return whole;
   throw invalidValue(`${name} must be > 0 and < 2^48`);
 }

@@ -13,11 +13,11 @@ export function socketUrl(text: string): string {
   try {
     url = new URL(text);
   } catch {
-    throw invalidOption(`${text} is not a URL`);
+    throw invalidOption(`${text} is not a node's URL`);
   }
   url.protocol = url.protocol.replace('http', 'ws');
   if (url.protocol !== 'ws:' && url.protocol !== 'wss:') {
-    throw invalidOption(`${text} is not a node`);
+    throw invalidOption(`${text} is not a node's URL`);
   }
   // A WebSocket refuses a URL with one.
   url.hash = '';

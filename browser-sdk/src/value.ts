@@ -53,22 +53,17 @@ export function normalize(input: unknown, depthLeft: number): Value {
       // Not `slice`: that of a Buffer of Node shares its memory.
       if (input instanceof Uint8Array) return new Uint8Array(input);
       if (depthLeft === 0) throw invalidValue('nested too deep');
-      if (Array.isArray(input)) return copyArray(input, depthLeft - 1);
+      if (Array.isArray(input))
+        return Object.freeze(Array.from(input, (item) => normalize(item, depthLeft - 1)));
       if (isPlainObject(input)) return copyObject(input, depthLeft - 1);
-      throw invalidValue(`a ${input.constructor?.name ?? 'class instance'} is not a value`);
-    default:
-      throw invalidValue(`a ${typeof input} is not a value`);
   }
+  throw invalidValue(`${input?.constructor?.name ?? typeof input} is not a value`);
 }
 
 function copyBigint(input: bigint): Value {
   if (BigInt.asIntN(64, input) !== input) throw invalidValue('an integer out of range');
   const number = Number(input);
   return Number.isSafeInteger(number) ? number : input;
-}
-
-function copyArray(input: readonly unknown[], depthLeft: number): Value {
-  return Object.freeze(Array.from(input, (item) => normalize(item, depthLeft)));
 }
 
 function copyObject(input: { readonly [name: string]: unknown }, depthLeft: number): Value {
