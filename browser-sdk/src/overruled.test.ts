@@ -1,6 +1,6 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { type Card, MILK, set, stampAt } from '../test/support/cards.ts';
+import { type Card, DONE, MILK, set, stampAt } from '../test/support/cards.ts';
 import { connect, live, openOfflineTab, peer } from '../test/support/clients.ts';
 import { GridSlice } from '../test/support/grid-slice.ts';
 import { STORE } from '../test/support/peer.ts';
@@ -27,8 +27,11 @@ function overrule(id?: number): void {
 }
 
 /** Two columns of a board, with one card in the first. */
-async function openBoard(card: Cell = set(1, MILK)): Promise<[LiveMap<Card>, LiveMap<Card>]> {
-  const client = await live(connect());
+async function openBoard(
+  card: Cell = set(1, MILK),
+  given?: TopGunClient,
+): Promise<[LiveMap<Card>, LiveMap<Card>]> {
+  const client = given ?? (await live(connect()));
   const [todo, doing] = [column(client, 'todo'), column(client, 'doing')];
   await Promise.all([todo.synced, doing.synced]);
   peer.change(1, { map: todo.name, key: 'a', cell: card });
@@ -95,6 +98,28 @@ describe('a write that is overruled', () => {
     expect(doing.size).toBe(0);
     doing.update('a', { list: 'todo' });
     expect(todo.get('a')).toEqual({ list: 'todo', text: 'oat' });
+  });
+
+  it('nor under a move that waits', async () => {
+    const client = await live(connect());
+    const [todo, doing] = await openBoard(set(1, MILK), client);
+    await todo.delete('a').server;
+    client.connection.pause();
+    todo.update('a', { list: 'doing' });
+    expect([todo.size, doing.size]).toEqual([0, 0]);
+  });
+
+  it('leaves an entry in one selection whose move has stood and is outdone later', async () => {
+    const client = await live(connect());
+    const [todo, doing] = await openBoard(set(1, MILK), client);
+    const done = column(client, 'done');
+    await done.synced;
+    overrule(todo.update('a', { text: 'oat' }).id);
+    await todo.update('a', { list: 'doing' }).server;
+    expect(doing.has('a')).toBe(true);
+    peer.change(2, { map: done.name, key: 'a', cell: set(Date.now() + 1_000, DONE) });
+    await until('it has come', () => done.has('a'));
+    expect(doing.has('a')).toBe(false);
   });
 
   it('lies over its entry again when an earlier change brings that', async () => {

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { haltElapsed } from '../test/support/elapsed.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
+import { changeFor, isOverruled } from '../test/support/selecting.ts';
 import { type Cell, merge, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
 import { deleteDelta, setDelta, updateDelta } from './delta.ts';
-import { fieldsCell, stampOfField } from './fields-cell.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { partitionOf } from './partition.ts';
@@ -66,7 +66,7 @@ class Grid {
       );
       return { replica, wanted: [['list', list]], changes: [], chunks: [] };
     });
-    for (const key of KEYS) this.#write(key, this.#whole(key));
+    for (const key of KEYS) this.#write(key, this.#whole(key, this.#stamp('other')));
     for (const reader of this.readers) {
       reader.changes.length = 0;
       for (const [key, cell] of this.cells) {
@@ -78,7 +78,7 @@ class Grid {
   step(): void {
     const key = KEYS[this.#random(KEYS.length)] as string;
     const what = this.#random(10);
-    if (what === 0) this.#write(key, this.#delta(key));
+    if (what === 0) this.#write(key, this.#delta(key, 'other'));
     else if (what === 1) this.#writeHere(key);
     else this.move(what);
   }
@@ -114,7 +114,7 @@ class Grid {
   }
 
   #writeHere(key: string): void {
-    const op = { id: 1, key, cell: this.#delta(key) };
+    const op = { id: 1, key, cell: this.#delta(key, 'own') };
     for (const { replica } of this.readers) replica.addPending(key, op);
     this.#sent.push(op);
   }
@@ -137,30 +137,28 @@ class Grid {
     for (const { replica } of this.readers) replica.removePending(op.key, op, isConfirmed);
   }
 
-  /** As the server does it: docs/PROTOCOL.md, "Selections". */
   #write(key: string, delta: Cell): void {
     const before = this.cells.get(key);
     const after = before === undefined ? delta : merge(before, delta);
     if (after === before) return;
     this.cells.set(key, after);
     for (const { wanted, changes } of this.readers) {
-      const was = before !== undefined && isSelected(before, wanted);
-      if (isSelected(after, wanted)) changes.push({ key, cell: was ? delta : after });
-      else if (was) changes.push({ key, cell: farewell(after) });
+      const cell = changeFor(wanted, before, delta, after);
+      if (cell) changes.push({ key, cell });
     }
   }
 
-  #delta(key: string): Cell {
+  #delta(key: string, writer: string): Cell {
+    const stamp = this.#stamp(writer);
     const what = this.#random(6);
-    if (what === 0) return deleteDelta(key === 'value' ? 'value' : 'fields', this.#stamp());
-    if (key === 'value' || what === 1) return this.#whole(key);
+    if (what === 0) return deleteDelta(key === 'value' ? 'value' : 'fields', stamp);
+    if (key === 'value' || what === 1) return this.#whole(key, stamp);
     const fields = what < 4 ? { list: this.#list() } : { text: this.#random(9) };
-    return updateDelta(fields, this.#stamp(), DEFAULT_LIMITS);
+    return updateDelta(fields, stamp, DEFAULT_LIMITS);
   }
 
-  #whole(key: string): Cell {
+  #whole(key: string, stamp: Stamp): Cell {
     const entry = { list: this.#list(), text: this.#random(9) };
-    const stamp = this.#stamp();
     if (key === 'value') return valueCell(stamp, entry, FOREVER);
     return setDelta(entry, stamp, FOREVER, DEFAULT_LIMITS);
   }
@@ -171,31 +169,10 @@ class Grid {
   }
 
   /** Never the same twice, but not always later than the one before. */
-  #stamp(): Stamp {
+  #stamp(writer: string): Stamp {
     const counter = this.#stamps++;
-    return { ms: NOW + counter - this.#random(5), counter, writer: 'w' };
+    return { ms: NOW + counter - this.#random(5), counter, writer };
   }
-}
-
-/** What shows that an entry is no longer selected, and nothing else of it. */
-function farewell(cell: Cell): Cell {
-  if (cell.kind === 'value') return valueCell(cell, undefined, FOREVER);
-  if (cell.kind !== 'fields') return cell;
-  const stamp = cell.stamps?.[cell.names.indexOf('list')];
-  return stamp
-    ? fieldsCell(cell.base, ['list'], [undefined], [stamp])
-    : fieldsCell(cell.base, [], [], null);
-}
-
-/** Whether an entry lacks something of a write that was merged into it. */
-function isOverruled(write: Cell, entry: Cell): boolean {
-  if (write.kind !== 'fields' || entry.kind !== 'fields') return write !== entry;
-  if (write.base ? write.base !== entry.base : !entry.base?.present) return true;
-  return write.names.some(
-    (name, i) =>
-      !entry.names.includes(name) ||
-      stampOfField(entry, entry.names.indexOf(name)) !== stampOfField(write, i),
-  );
 }
 
 /** Whether all that is shown is counted, and whole. */

@@ -85,8 +85,9 @@ export class Part {
   behind(key: string, cell: Cell): Cell {
     const departed = this.departed(key);
     if (!departed) return cell;
-    // Not for fields: of these a part has come, which is not to be taken for a whole value.
-    const all = departed.kind === 'value' ? overlay(departed, cell) : join(departed, cell);
+    if (departed.kind === 'value') return overlay(departed, cell);
+    // Not so for fields: of these a part has come, which is not to be taken for a whole value.
+    const all = join(departed, cell);
     return isStillWhole(cell, all) ? all : departed;
   }
 
@@ -131,10 +132,9 @@ export class Part {
   }
 }
 
-/** That an entry has left is told without most of its fields: they are missing if it was set anew. */
+/** That an entry has left is told without most of its fields: they are missing if it was set anew, and all of a value is. */
 function isStillWhole(before: Cell | undefined, now: Cell): boolean {
-  if (now.kind === 'value') return now.value !== undefined;
   const old = before?.kind === 'fields' && before.base;
   const base = now.kind === 'fields' && now.base;
-  return !!old && !!base && !compareStamps(old.stamp, base.stamp);
+  return !!base && (!base.present || (!!old && !compareStamps(old.stamp, base.stamp)));
 }

@@ -3,8 +3,8 @@ import type { PendingDelta } from './delta.ts';
 import { join } from './join.ts';
 import type { Replica } from './replica.ts';
 
-/** Long enough for the replicas of a partition to bring each other up to date. */
-const SHOWN_FOR_MS = 10_000;
+/** Long enough for the replicas of a partition to bring each other up to date, and for a server to tell of a write. */
+export const SHOWN_FOR_MS = 10_000;
 /** So much longer while changes wait at the server, which they may for good. */
 export const LAG_MS_MAX = 120_000;
 

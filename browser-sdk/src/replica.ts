@@ -122,10 +122,13 @@ export class Replica {
     const before = this.#cellIn(partitionOf(key), key);
     this.#pending.set(key, (this.#pending.get(key) ?? new Set<PendingDelta>()).add(delta));
     if (delta.by && !delta.isAdopted) this.counted.set(key, delta);
-    const isAll = before?.kind === delta.cell.kind && before !== this.part?.departed(key);
     // Of one that comes into a selection another one knows what others have changed.
-    const enters = isAll && !this.#isOurs(before) && this.#isOurs(overlay(before, delta.cell));
-    const isNews = isAll && !enters ? this.#showWith(key, before, delta.cell) : this.refresh(key);
+    const isAll =
+      before?.kind === delta.cell.kind &&
+      before !== this.part?.departed(key) &&
+      (this.#isOurs(before) ||
+        ![before, this.cell(key)].some((cell) => this.#isOurs(overlay(cell, delta.cell))));
+    const isNews = isAll ? this.#showWith(key, before, delta.cell) : this.refresh(key);
     return isNews && !delta.isQuiet;
   }
 
@@ -146,7 +149,7 @@ export class Replica {
     const before = this.#cellIn(partition, key);
     const isKept = isConfirmed && !touchesNothing(before, delta.cell);
     slice.hasOwnWrites ||= isKept && !this.part;
-    if (isKept && this.part) this.#take(key, delta.cell, delta.isOverruled);
+    if (isKept && this.part) this.#take(partition, key, delta.cell, delta.isOverruled);
     else if (isKept) this.#mergeConfirmed(partition, key, delta.cell, false);
     // What is merged already holds a confirmed write, on whichever side of it the others are.
     const isMerged = isConfirmed && this.#pending.has(key) && before?.kind === delta.cell.kind;
@@ -177,7 +180,7 @@ export class Replica {
     const partition = partitionOf(key);
     this.dirty[partition] = true;
     if (this.part) {
-      this.#take(key, cell);
+      this.#take(partition, key, cell);
       this.refresh(key);
     } else if (this.confirm(partition, key, cell)) {
       // The server may have lost it since, as by being restored from a backup: a comparison tells.
@@ -283,16 +286,22 @@ export class Replica {
 
   /** Whether a selection has an entry, or would with what the server has taken. */
   #concerns(partition: number, key: string): boolean {
-    const slice = this.slices[partition] as Slice;
-    const taken = this.#untold.get(key, slice);
-    return !!(slice.cells.get(key) || (taken && this.#isOurs(this.#over(partition, key, taken))));
+    const taken = this.#taken(partition, key);
+    return !!(
+      this.slices[partition]?.cells.get(key) ||
+      (taken && this.#isOurs(this.#over(partition, key, taken)))
+    );
   }
 
-  #take(key: string, cell: Cell, hasLost?: boolean): void {
-    // A write that stands makes up for one before it only if it brings the entry here by itself.
+  #take(partition: number, key: string, cell: Cell, isOverruled?: boolean): void {
+    const lost = this.#untold.overruled(key);
+    const now = lost && this.#over(partition, key, cell);
+    // A write that stands makes up for one before it only if it replaces that, or brings the entry here by itself.
     const follows =
-      this.#untold.overruled(key) && !this.#isOurs(this.#over(partitionOf(key), key, cell));
-    this.#untold.add(key, cell, hasLost || follows);
+      now &&
+      join(now, lost) !== now &&
+      (!!this.slices[partition]?.cells.get(key) || !this.#isOurs(now));
+    this.#untold.add(key, cell, isOverruled || follows);
     this.#onTouched(this);
   }
 
@@ -318,14 +327,24 @@ export class Replica {
 
   /** Gives what is there then. */
   #keep(cells: CellTable, key: string, cell: Cell): Cell | undefined {
-    if (this.part) return this.part.set(cells, key, cell, this.#merged.has(key));
+    if (this.part)
+      return this.part.set(cells, key, cell, !!(this.#merged.has(key) || this.#untold.get(key)));
     cells.set(key, cell);
     return cell;
   }
 
+  /** What has lost brings no entry to a selection, which would never be told that it has not; but it lies under what does. */
+  #taken(partition: number, key: string, deltas?: Iterable<PendingDelta>): Cell | undefined {
+    const isHidden =
+      this.#untold.overruled(key) &&
+      !this.slices[partition]?.cells.get(key) &&
+      !(deltas && this.#isOurs(this.#over(partition, key, undefined, deltas)));
+    return isHidden ? undefined : this.#untold.get(key);
+  }
+
   #overlay(partition: number, key: string): void {
     const deltas = this.#pending.get(key);
-    const taken = this.#untold.get(key, this.slices[partition] as Slice);
+    const taken = this.#taken(partition, key, deltas);
     if (taken || deltas) this.#merged.set(key, this.#over(partition, key, taken, deltas));
     else this.#merged.delete(key);
   }

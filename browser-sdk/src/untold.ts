@@ -2,11 +2,7 @@ import type { Cell } from './cell.ts';
 import { Expiries } from './expiries.ts';
 import { join } from './join.ts';
 import { partitionOf } from './partition.ts';
-import { LAG_MS_MAX } from './receding.ts';
-import type { Slice } from './slice.ts';
-
-/** By then the server has told whether an entry is selected that this client wrote; if it is away, once it is back. */
-const TOLD_WITHIN_MS = 10_000;
+import { LAG_MS_MAX, SHOWN_FOR_MS } from './receding.ts';
 
 interface Taken {
   readonly cell: Cell;
@@ -35,9 +31,8 @@ export class Untold {
     return this.#ends.nextMs(nowMs) - nowMs;
   }
 
-  /** What is to be shown. What has lost brings no entry to a slice, which would never be told that it has not. */
-  get(key: string, { cells }: Slice): Cell | undefined {
-    return this.overruled(key) && !cells.get(key) ? undefined : this.#cells.get(key)?.cell;
+  get(key: string): Cell | undefined {
+    return this.#cells.get(key)?.cell;
   }
 
   /** What there is of a key if some of that has lost. */
@@ -62,7 +57,7 @@ export class Untold {
       atMs: nowMs,
       isOverruled,
     });
-    if (!before) this.#ends.set(key, nowMs + TOLD_WITHIN_MS, nowMs);
+    if (!before) this.#ends.set(key, nowMs + SHOWN_FOR_MS, nowMs);
   }
 
   /** The keys of which the server has had the time to tell, of which something is forgotten; none while it is away. */
@@ -72,8 +67,8 @@ export class Untold {
       const taken = this.#cells.get(key) as Taken;
       const { later, atMs } = taken;
       const stays = isAway || (lags && nowMs <= atMs + LAG_MS_MAX);
-      const isOver = !stays && (!later || atMs + TOLD_WITHIN_MS <= nowMs);
-      this.#ends.set(key, isOver ? 0 : (stays ? nowMs : atMs) + TOLD_WITHIN_MS, nowMs);
+      const isOver = !stays && (!later || atMs + SHOWN_FOR_MS <= nowMs);
+      this.#ends.set(key, isOver ? 0 : (stays ? nowMs : atMs) + SHOWN_FOR_MS, nowMs);
       if (isOver) this.#cells.delete(key);
       else if (later && !stays) this.#cells.set(key, { ...taken, cell: later, later: undefined });
       return !stays;
