@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.Message;
 import io.topgun.protocol.Selection;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,17 @@ class UntoldWritesTest {
         writeAndAnswer(EntryCodec.delete(Optional.empty()));
         board.subscriptions.on(board.node.changes.remove());
         board.assertShown(Optional.empty(), Optional.empty());
+    }
+
+    @Test
+    void shouldShowItOverAChunkThatWasReadBefore() {
+        board.happen(board.set(TODO));
+        board.node.changes.clear();
+        Message chunk = board.node.chunk(0, KEY);
+        board.goLive();
+        writeAndAnswer(board.update(Map.of("text", "Oat milk")));
+        board.subscriptions.on(chunk);
+        board.assertShown(Optional.of(Map.of("list", "todo", "text", "Oat milk")), Optional.empty());
     }
 
     @Test
