@@ -26,11 +26,6 @@ final class Cells {
         return some.map(other -> Kinds.merge(other, cell)).orElse(cell);
     }
 
-    /** Whether it is an object's tombstone. */
-    static boolean isRemoved(Cell cell) {
-        return cell instanceof FieldsCell object && object.hasBase() && !object.isPresent();
-    }
-
     /** Whether an application sees the same in two cells, as far as can be told: a removed tag and how a sum was come by are no news. */
     static boolean lookAlike(Cell cell, Cell other) {
         return switch (cell) {

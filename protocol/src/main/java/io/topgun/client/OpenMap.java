@@ -6,6 +6,7 @@ import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
 import io.topgun.crdt.Partitions;
+import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.MapNames;
@@ -149,7 +150,7 @@ final class OpenMap {
         Cell now = Cells.merge(known(key), delta);
         // Earlier writes go in their time: or who writes on would be shown for good what has lost.
         Cell later = Cells.merge(sent(key).flatMap(cell -> behindFarewells(key, cell)), delta);
-        receding.remember(this, key, delta, isOverruled);
+        receding.recent().add(this, key, delta, isOverruled);
         boolean followsOverruled = receding.recent().isOverruledBeyond(this, key, later);
         for (Replica replica : replicas) {
             if (!replica.isSelection()) {
@@ -207,10 +208,13 @@ final class OpenMap {
                 .flatMap(replica -> receding.shown(replica, key).filter(kept -> replica.lends(key, kept)).stream());
         return Stream.concat(sent(key).stream(), untold)
                 .reduce(Kinds::merge)
-                .map(cell -> Cells.isRemoved(cell)
-                        ? cell
-                        : Cells.merge(receding.recent().get(this, key), cell))
+                .map(cell -> cell instanceof ValueCell ? withRecent(key, cell) : cell)
                 .flatMap(cell -> behindFarewells(key, cell));
+    }
+
+    /** An entry with the own writes of late. Not for an object that only they would bring into a selection: they may have lost. */
+    Cell withRecent(String key, Cell cell) {
+        return Cells.merge(receding.recent().get(this, key), cell);
     }
 
     /** What any replica has of an entry, or has had before it left the selections. */
@@ -225,11 +229,13 @@ final class OpenMap {
         if (!(cell instanceof FieldsCell object)) {
             return Optional.of(cell);
         }
-        FieldsCell last = inAll(key, slice -> slice.farewell(key))
+        FieldsCell last = inAll(key, slice -> slice.farewellSinceFrontier(key))
                 .filter(FieldsCell.class::isInstance)
                 .map(FieldsCell.class::cast)
                 .reduce(object, FieldsCell::merge);
-        return last.baseTime() == object.baseTime() || !last.isPresent() ? Optional.of(last) : Optional.empty();
+        boolean isSameObject =
+                last.base().map(FieldsCell.Base::stamp).equals(object.base().map(FieldsCell.Base::stamp));
+        return isSameObject || !last.isPresent() ? Optional.of(last) : Optional.empty();
     }
 
     private Stream<Cell> inAll(String key, Function<Slice, Optional<Cell>> look) {

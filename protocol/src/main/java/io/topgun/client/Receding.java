@@ -29,7 +29,7 @@ final class Receding {
     /** Those of each entry as one: they may be hundreds, and are asked for with each write. */
     private final Map<Entry, Cell> merged = new HashMap<>();
 
-    private final RecentWrites recent = new RecentWrites();
+    private final RecentWrites recent;
 
     private boolean lags;
 
@@ -52,6 +52,7 @@ final class Receding {
 
     Receding(LongSupplier elapsedMs) {
         this.elapsedMs = elapsedMs;
+        this.recent = new RecentWrites(elapsedMs);
     }
 
     /** Keeps in view what a repair of this replica takes from it. */
@@ -113,11 +114,6 @@ final class Receding {
         Optional.ofNullable(all.remove(entry)).ifPresent(ofEntry -> ofEntry.forEach(shown -> replica.lift(key, shown)));
     }
 
-    /** Has in mind a write that the server has taken, for as long as it would be shown. */
-    void remember(OpenMap map, String key, Cell write, boolean isOverruled) {
-        recent.add(map, key, write, isOverruled, elapsedMs.getAsLong());
-    }
-
     RecentWrites recent() {
         return recent;
     }
@@ -137,7 +133,7 @@ final class Receding {
         }
     }
 
-    /** Whether the last that a replica keeps in view of a key does. */
+    /** Whether what a replica keeps in view of a key goes when the entry leaves. */
     boolean needsEntry(Replica replica, String key) {
         Deque<Shown> ofEntry = all.isEmpty() ? null : all.get(new Entry(replica, key));
         return ofEntry != null && ofEntry.getFirst().needsEntry;

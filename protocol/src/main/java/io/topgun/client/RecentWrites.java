@@ -7,6 +7,7 @@ import io.topgun.crdt.ValueCell;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.LongSupplier;
 
 /**
  * Own writes to maps with selections that were acknowledged lately, whether one shows them or not: a change from before them may still
@@ -18,6 +19,7 @@ final class RecentWrites {
     /** What a key takes beside its values, roughly. */
     private static final int KEY_BYTES = 300;
 
+    private final LongSupplier elapsedMs;
     /** By their last write. */
     private final SequencedMap<Key, Writes> all = new LinkedHashMap<>();
 
@@ -43,12 +45,16 @@ final class RecentWrites {
         }
     }
 
-    void add(OpenMap map, String key, Cell write, boolean isOverruled, long nowMs) {
+    RecentWrites(LongSupplier elapsedMs) {
+        this.elapsedMs = elapsedMs;
+    }
+
+    void add(OpenMap map, String key, Cell write, boolean isOverruled) {
         // Over an earlier object a touch would show as an empty one.
         if (write instanceof FieldsCell object && object.isTouch()) {
             return;
         }
-        Writes last = new Writes(write, isOverruled ? Optional.of(write) : Optional.empty(), nowMs);
+        Writes last = new Writes(write, isOverruled ? Optional.of(write) : Optional.empty(), elapsedMs.getAsLong());
         Optional<Writes> before = of(map, key);
         Writes now = before.map(writes -> writes.and(last)).orElse(last);
         all.putLast(new Key(map, key), now);

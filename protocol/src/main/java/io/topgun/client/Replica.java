@@ -104,7 +104,8 @@ final class Replica {
 
     private void cover(String key, Cell cell) {
         Slice slice = slice(Partitions.of(key));
-        Optional<Cell> whole = slice.behind(key, cell);
+        boolean enters = isSelection() && confirmedCell(key).isEmpty() && expects(cell);
+        Optional<Cell> whole = slice.behind(key, enters ? map.withRecent(key, cell) : cell);
         merged.put(key, whole.or(() -> slice.farewell(key)).orElseThrow());
         outdone.compute(key, (same, was) -> whole.isPresent() ? null : cell);
     }
