@@ -1,5 +1,6 @@
 import { IDBFactory, IDBKeyRange } from 'fake-indexeddb';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { MILK, set, update } from '../test/support/cards.ts';
 import { connect, live, openOfflineTab, openTab, peer } from '../test/support/clients.ts';
 import { idsOf } from '../test/support/ids.ts';
 import { until } from '../test/support/until.ts';
@@ -9,6 +10,8 @@ import { setDelta } from './delta.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
 import { identityOf, orCell, valuesOf } from './or-cell.ts';
+import { partitionOf } from './partition.ts';
+import { Replica } from './replica.ts';
 import { compareStamps } from './stamp.ts';
 import { encodeValue } from './value-order.ts';
 
@@ -198,6 +201,30 @@ describe('what waits for the server is not merged anew', () => {
     for (const value of NUMBERS) map.set('k', value);
     await until('one is left', () => tab.outbox.size === 1);
     expect(map.get('k')).toBe(WRITES - 1);
+    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+  });
+});
+
+describe('edits behind a move that is overruled', () => {
+  it('are not all merged anew for each', () => {
+    const lists: Replica[] = ['todo', 'doing'].map(
+      (list) =>
+        new Replica(
+          `cards?{"list":"${list}"}`,
+          'map',
+          Date.now,
+          () => {},
+          () => lists,
+        ),
+    );
+    lists[0]?.confirm(partitionOf('a'), 'a', set(1, MILK));
+    const move = { id: 1, cell: update(2, { list: 'doing' }), isOverruled: true };
+    for (const list of lists) list.addPending('a', move);
+    for (const list of lists) list.removePending('a', move, true);
+    for (const i of NUMBERS) {
+      const edit = { id: 2 + i, cell: update(3 + i, { text: `${i}` }) };
+      for (const list of lists) list.addPending('a', edit);
+    }
     expect(callsOf(merge)).toBeLessThan(10 * WRITES);
   });
 });

@@ -85,10 +85,9 @@ export class Part {
   behind(key: string, cell: Cell): Cell {
     const departed = this.departed(key);
     if (!departed) return cell;
-    if (departed.kind === 'value') return overlay(departed, cell);
-    // Not so for fields: of these a part has come, which is not to be taken for a whole value.
-    const all = join(departed, cell);
-    return isStillWhole(cell, all) ? all : departed;
+    // Not for fields: of these a part has come, which is not to be taken for a whole value.
+    const all = departed.kind === 'value' ? overlay(departed, cell) : join(departed, cell);
+    return all.kind === 'value' || isStillWhole(cell, all) ? all : departed;
   }
 
   /**

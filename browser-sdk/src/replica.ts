@@ -127,7 +127,9 @@ export class Replica {
       before?.kind === delta.cell.kind &&
       before !== this.part?.departed(key) &&
       (this.#isOurs(before) ||
-        ![before, this.cell(key)].some((cell) => this.#isOurs(overlay(cell, delta.cell))));
+        ![before, overlay(this.part?.known(partitionOf(key), key), before)].some((cell) =>
+          this.#isOurs(overlay(cell, delta.cell)),
+        ));
     const isNews = isAll ? this.#showWith(key, before, delta.cell) : this.refresh(key);
     return isNews && !delta.isQuiet;
   }
