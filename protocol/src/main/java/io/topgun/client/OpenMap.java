@@ -13,6 +13,7 @@ import io.topgun.protocol.MapNames;
 import io.topgun.protocol.ProtocolException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -217,25 +218,28 @@ final class OpenMap {
         return Cells.merge(receding.recent().get(this, key), cell);
     }
 
-    /** What any replica has of an entry, or has had before it left the selections. */
+    /** What any replica has of an entry, or has had before it left a selection. */
     private Optional<Cell> sent(String key) {
         return inAll(key, slice -> slice.get(key))
                 .findFirst()
-                .or(() -> inAll(key, slice -> slice.unselected(key)).reduce(Kinds::merge));
+                .or(() -> inAll(key, slice -> slice.unselected(key)).findFirst());
     }
 
-    /** Nothing is known of an object that has left some selection as it was set anew. */
+    /**
+     * An object may have left some selection as it was removed, or set anew: then nothing of it is known. The fields of that news are of no
+     * use to another one, as it tells those for removed that have changed.
+     */
     private Optional<Cell> behindFarewells(String key, Cell cell) {
-        if (!(cell instanceof FieldsCell object)) {
+        if (!(cell instanceof FieldsCell object && object.hasBase())) {
             return Optional.of(cell);
         }
-        FieldsCell last = inAll(key, slice -> slice.farewellSinceFrontier(key))
-                .filter(FieldsCell.class::isInstance)
-                .map(FieldsCell.class::cast)
-                .reduce(object, FieldsCell::merge);
-        boolean isSameObject =
-                last.base().map(FieldsCell.Base::stamp).equals(object.base().map(FieldsCell.Base::stamp));
-        return isSameObject || !last.isPresent() ? Optional.of(last) : Optional.empty();
+        return inAll(key, slice -> slice.farewell(key))
+                .flatMap(left -> left instanceof FieldsCell some ? some.base().stream() : Stream.empty())
+                .filter(base -> base.stamp().compareTo(Cells.setAt(object)) > 0)
+                .max(Comparator.comparing(FieldsCell.Base::stamp))
+                .map(last ->
+                        last.present() ? Optional.<Cell>empty() : Optional.<Cell>of(FieldsCell.delete(last.stamp())))
+                .orElse(Optional.of(cell));
     }
 
     private Stream<Cell> inAll(String key, Function<Slice, Optional<Cell>> look) {

@@ -70,7 +70,8 @@ final class Touches {
     private static Function<Stamp, Cell> following(Entry entry, Cell cell, ToLongFunction<Stamp> touchedMs) {
         Optional<PendingOp> set = entry.replica
                 .writes(entry.key)
-                .filter(op -> op.stamp().equals(Cells.setAt(cell)))
+                // An update that is shown as a value has that stamp, too.
+                .filter(op -> op.stamp().equals(Cells.setAt(cell)) && op.made().isVisible(0))
                 .findAny();
         return stamp -> EntryCodec.touch(set.map(PendingOp::made).orElse(cell), touchedMs.applyAsLong(stamp));
     }

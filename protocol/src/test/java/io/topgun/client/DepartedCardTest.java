@@ -2,15 +2,21 @@ package io.topgun.client;
 
 import static io.topgun.client.Board.KEY;
 import static io.topgun.client.Board.TODO;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.crdt.CborItems;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Life;
 import io.topgun.crdt.Partitions;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.Level;
+import io.topgun.protocol.Limits;
+import io.topgun.protocol.Message;
 import io.topgun.protocol.ObjectValues;
+import io.topgun.protocol.Run;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,5 +127,36 @@ class DepartedCardTest {
         board.tell();
         board.assertShown(Optional.empty(), Optional.empty());
         assertNoValueToWriteBack();
+    }
+
+    @Test
+    void shouldGoOnFromAWriteThatIsOverruledWhileAnEarlierOneStillWaits() {
+        board.goLive();
+        board.happen(asValue(TODO));
+        board.happen(ValueCell::remove);
+        board.tell();
+        Map<String, Object> later = Map.of("list", "done", "text", "Oat milk");
+        board.write(board.todos, KEY, board.set(Board.DOING));
+        board.write(board.todos, KEY, asValue(later));
+        var sent = (Message.Ops) board.sender.nextFrame().orElseThrow();
+        List<Run> last = List.of(new Run(sent.ops().getLast().id(), 1));
+        board.sender.onAck(new Message.Ack(Level.PERSISTED, last, List.of(), board.nowMs, last), board.nowMs);
+        assertEquals(Optional.of(later), board.todos.known(KEY).flatMap(board.codec::read));
+    }
+
+    @Test
+    void shouldBeReadWhileAnObjectAndItsUpdateWaitOverTheFarewellOfAValue() {
+        board.goLive();
+        board.happen(board.set(TODO));
+        board.tell();
+        board.happen(asValue(Board.DOING));
+        board.write(
+                board.todos,
+                KEY,
+                board.codec.set(TODO, at -> Life.of(0, 60_000, at.ms()), Optional.empty(), Limits.defaults()));
+        board.write(board.todos, KEY, board.update(Map.of("text", "Oat milk")));
+        board.tell();
+        board.nowMs += 1_000;
+        assertDoesNotThrow(() -> board.sender.touch(board.todos, KEY));
     }
 }

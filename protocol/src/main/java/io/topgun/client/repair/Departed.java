@@ -71,10 +71,8 @@ final class Departed {
     void put(String key, Optional<Cell> selected, Cell cell) {
         Optional<Left> before =
                 selected.map(was -> new Left(was, true)).or(() -> Optional.ofNullable(entries.get(key)));
-        boolean isRemoved = cell instanceof FieldsCell object && object.hasBase() && !object.isPresent();
-        boolean isWhole = isRemoved
-                || before.filter(was -> was.isWhole && staysWhole(was.cell, cell))
-                        .isPresent();
+        boolean isWhole =
+                before.filter(was -> was.isWhole && staysWhole(was.cell, cell)).isPresent();
         entries.remove(key);
         entries.put(key, new Left(cell, isWhole));
     }

@@ -161,11 +161,6 @@ public final class Slice {
         return departed.flatMap(left -> left.get(key));
     }
 
-    /** The same unless the frontier has passed it: then it may have fields of whose removal no trace is left. */
-    public Optional<Cell> farewellSinceFrontier(String key) {
-        return farewell(key).filter(cell -> cell.newestMs() > prunedMs);
-    }
-
     /** An entry that is not selected, as far as this client knows; empty if it does not know all of it. */
     public Optional<Cell> unselected(String key) {
         return departed.flatMap(left -> left.whole(key));
