@@ -106,7 +106,7 @@ function readValue(reader: CborReader, length: number, refs: ReadRefs): Cell {
   const stamp = readStamp(reader, refs);
   const value = readOptional(reader);
   if (length === 4) return valueCell(stamp, value, FOREVER);
-  if (value === undefined) throw invalidValue('a removed entry has a stamp alone');
+  if (value === undefined) throw invalidValue('not a value');
   const expiresMs = length === 7 && reader.takeNull() ? 0 : readExpiry(reader, refs);
   const life = length === 7 ? readIdle(reader, expiresMs, refs) : expiring(expiresMs);
   return valueCell(stamp, value, life);
@@ -151,7 +151,7 @@ function readFields(reader: CborReader, length: number, refs: ReadRefs): FieldsC
   const life = flags <= PRESENT ? FOREVER : readLife(reader, flags, refs);
   const rest = count - 4 - (flags & EXPIRES ? 1 : 0) - (flags & IDLES ? 2 : 0);
   if (rest < 0 || rest % 2 !== 0) throw invalidValue('a wrong length');
-  if (rest > 0 && !(flags & PRESENT)) throw invalidValue('a removed entry has a stamp alone');
+  if (rest > 0 && !(flags & PRESENT)) throw invalidValue('not a value');
   const base = { stamp, present: (flags & PRESENT) !== 0, life };
   const fields = readBaseFields(reader, rest / 2, refs);
   if (length > 1) return readGroups(reader, length - 1, base, fields, refs);
@@ -160,7 +160,7 @@ function readFields(reader: CborReader, length: number, refs: ReadRefs): FieldsC
 
 function readLife(reader: CborReader, flags: number, refs: ReadRefs): Life {
   if (flags > (PRESENT | EXPIRES | IDLES)) throw invalidValue('reserved bits');
-  if (!(flags & PRESENT)) throw invalidValue('a removed entry has a stamp alone');
+  if (!(flags & PRESENT)) throw invalidValue('not a value');
   const expiresMs = flags & EXPIRES ? readExpiry(reader, refs) : 0;
   return flags & IDLES ? readIdle(reader, expiresMs, refs) : expiring(expiresMs);
 }

@@ -100,6 +100,17 @@ describe('a write that is overruled', () => {
     expect(todo.get('a')).toEqual({ list: 'todo', text: 'oat' });
   });
 
+  it('nor behind one that stands, by a selection that does not hear of its removal', async () => {
+    const [todo, doing] = await openBoard(AS_VALUE);
+    overrule(todo.update('a', { text: 'oat' }).id);
+    await todo.update('a', { text: 'soy' }).server;
+    const cell = valueCell(stampAt(Date.now() + 1_000), undefined, FOREVER);
+    peer.change(2, { map: todo.name, key: 'a', cell });
+    await until('it has gone', () => !todo.has('a'));
+    await doing.update('a', { list: 'doing' }).server;
+    expect(doing.size).toBe(0);
+  });
+
   it('nor under a move that waits', async () => {
     const client = await live(connect());
     const [todo, doing] = await openBoard(set(1, MILK), client);

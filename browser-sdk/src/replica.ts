@@ -79,7 +79,7 @@ export class Replica {
     const known = this.part?.known(partitionOf(key), key); // which may have changed since, unheard of here
     const all = known ? overlay(cell, known) : cell;
     const lost = this.#untold.overruled(key); // shown or not: all before it is older still
-    return all && lost ? overlay(all, lost) : all;
+    return all && lost && isVisible(all, 0) ? overlay(all, lost) : all;
   }
 
   get(key: string): Value | undefined {
@@ -299,10 +299,12 @@ export class Replica {
     const lost = this.#untold.overruled(key);
     const now = lost && this.#over(partition, key, cell);
     // A write that stands makes up for one before it only if it replaces that, or brings the entry here by itself.
+    // Not a value that is not selected: of its removal this selection would hear nothing, and an update would write it back.
     const follows =
       now &&
-      join(now, lost) !== now &&
-      (!!this.slices[partition]?.cells.get(key) || !this.#isOurs(now));
+      (this.#isOurs(now)
+        ? join(now, lost) !== now && !!this.slices[partition]?.cells.get(key)
+        : now.kind === 'value' || join(now, lost) !== now);
     this.#untold.add(key, cell, isOverruled || follows);
     this.#onTouched(this);
   }
