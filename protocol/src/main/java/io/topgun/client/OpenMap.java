@@ -218,6 +218,11 @@ final class OpenMap {
         return Cells.merge(receding.recent().get(this, key), cell);
     }
 
+    /** An update of a value writes all of it back, and a write that is sent again as one may be acknowledged behind a later one. */
+    Cell atLeastOwn(String key, Cell cell) {
+        return cell instanceof ValueCell whole && whole.value().isPresent() ? withRecent(key, cell) : cell;
+    }
+
     /** What any replica has of an entry, or has had before it left a selection. */
     private Optional<Cell> sent(String key) {
         return inAll(key, slice -> slice.get(key))

@@ -197,12 +197,7 @@ final class Replica {
 
     /** The same, though it may not be selected here: what is written to a key depends on what it holds. */
     Optional<Cell> known(String key) {
-        return selection.isEmpty() ? cell(key) : turns.call(() -> underNext(key).map(it -> atLeastOwn(key, it)));
-    }
-
-    /** An update of a value writes all of it back, and a write that is sent again as one may be acknowledged behind a later one. */
-    private Cell atLeastOwn(String key, Cell cell) {
-        return cell instanceof ValueCell whole && whole.value().isPresent() ? map.withRecent(key, cell) : cell;
+        return selection.isEmpty() ? cell(key) : turns.call(() -> underNext(key).map(it -> map.atLeastOwn(key, it)));
     }
 
     /** What the next delta of a key goes over. */

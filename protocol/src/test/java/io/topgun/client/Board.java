@@ -3,12 +3,14 @@ package io.topgun.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
+import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
@@ -64,6 +66,10 @@ final class Board {
 
     Function<Stamp, Cell> set(Map<String, ?> object) {
         return codec.set(object, stamp -> Life.FOREVER, Optional.empty(), Limits.defaults());
+    }
+
+    Function<Stamp, Cell> asValue(Map<String, Object> object) {
+        return set(object).andThen(cell -> ObjectValues.toValue((FieldsCell) cell));
     }
 
     Function<Stamp, Cell> update(Map<String, ?> fields) {

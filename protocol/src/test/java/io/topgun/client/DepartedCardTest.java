@@ -15,7 +15,6 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
-import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Run;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +50,6 @@ class DepartedCardTest {
     private void prune() {
         List.of(board.todos, board.doings)
                 .forEach(list -> list.slice(Partitions.of(KEY)).prune(board.nowMs));
-    }
-
-    private Function<Stamp, Cell> asValue(Map<String, Object> object) {
-        return board.set(object).andThen(cell -> ObjectValues.toValue((FieldsCell) cell));
     }
 
     private void assertNoValueToWriteBack() {
@@ -108,9 +103,9 @@ class DepartedCardTest {
     @Test
     void shouldNotWriteBackAValueThatHasLostWhereAnObjectHasLeftBefore() {
         leaveForDone();
-        board.happen(asValue(Board.DOING));
+        board.happen(board.asValue(Board.DOING));
         board.tell();
-        board.write(board.doings, KEY, asValue(Map.of("list", "doing", "text", "Oat milk")));
+        board.write(board.doings, KEY, board.asValue(Map.of("list", "doing", "text", "Oat milk")));
         board.happen(ValueCell::remove);
         board.answer(true, op -> true);
         board.tell();
@@ -120,9 +115,9 @@ class DepartedCardTest {
     @Test
     void shouldNotWriteBackAValueThatItKnowsToBeDeleted() {
         leaveForDone();
-        board.happen(asValue(Board.DOING));
+        board.happen(board.asValue(Board.DOING));
         board.tell();
-        write(asValue(Map.of("list", "doing", "text", "Oat milk")), false);
+        write(board.asValue(Map.of("list", "doing", "text", "Oat milk")), false);
         board.happen(ValueCell::remove);
         board.tell();
         board.assertShown(Optional.empty(), Optional.empty());
@@ -132,12 +127,12 @@ class DepartedCardTest {
     @Test
     void shouldGoOnFromAWriteThatIsOverruledWhileAnEarlierOneStillWaits() {
         board.goLive();
-        board.happen(asValue(TODO));
+        board.happen(board.asValue(TODO));
         board.happen(ValueCell::remove);
         board.tell();
         Map<String, Object> later = Map.of("list", "done", "text", "Oat milk");
         board.write(board.todos, KEY, board.set(Board.DOING));
-        board.write(board.todos, KEY, asValue(later));
+        board.write(board.todos, KEY, board.asValue(later));
         var sent = (Message.Ops) board.sender.nextFrame().orElseThrow();
         List<Run> last = List.of(new Run(sent.ops().getLast().id(), 1));
         board.sender.onAck(new Message.Ack(Level.PERSISTED, last, List.of(), board.nowMs, last), board.nowMs);
@@ -149,7 +144,7 @@ class DepartedCardTest {
         board.goLive();
         board.happen(board.set(TODO));
         board.tell();
-        board.happen(asValue(Board.DOING));
+        board.happen(board.asValue(Board.DOING));
         board.write(
                 board.todos,
                 KEY,

@@ -12,7 +12,6 @@ import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Message;
-import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Run;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +29,6 @@ class OverruledWritesTest {
         board.happen(card);
         board.tell();
         board.goLive();
-    }
-
-    private Function<Stamp, Cell> asValue(Map<String, Object> object) {
-        return board.set(object).andThen(cell -> ObjectValues.toValue((FieldsCell) cell));
     }
 
     private void write(Function<Stamp, Cell> delta, boolean isOverruled) {
@@ -58,7 +53,7 @@ class OverruledWritesTest {
         board.goLive();
         write(board.set(TODO), true);
         board.assertShown(Optional.empty(), Optional.empty());
-        write(asValue(TODO), true);
+        write(board.asValue(TODO), true);
         board.assertShown(Optional.empty(), Optional.empty());
     }
 
@@ -102,8 +97,8 @@ class OverruledWritesTest {
     @Test
     void shouldStayOverAnOlderChangeForAsLongAsNoNodeCanTellMore() {
         board.goLive();
-        board.happen(asValue(TODO));
-        write(asValue(OAT), true);
+        board.happen(board.asValue(TODO));
+        write(board.asValue(OAT), true);
         board.subscriptions.on(board.node.changes.remove());
         board.todos.interrupt();
         board.nowMs += 10_000;
@@ -122,8 +117,8 @@ class OverruledWritesTest {
     /** An update of an object that is kept as a value would write that back. */
     @Test
     void shouldBringBackNothingOlder() {
-        begin(asValue(TODO));
-        write(asValue(OAT), true);
+        begin(board.asValue(TODO));
+        write(board.asValue(OAT), true);
         board.assertShown(Optional.of(OAT), Optional.empty());
         write(ValueCell::remove, true);
         assertEquals(Optional.empty(), board.todos.known(KEY).filter(cell -> cell.isVisible(board.nowMs)));
@@ -132,8 +127,8 @@ class OverruledWritesTest {
     @Test
     void shouldTakeEarlierOwnWritesOutOfViewWithIt() {
         board.goLive();
-        write(asValue(TODO), false);
-        write(asValue(OAT), true);
+        write(board.asValue(TODO), false);
+        write(board.asValue(OAT), true);
         board.assertShown(Optional.empty(), Optional.empty());
         board.tell();
         assertEquals(Optional.of(OAT), board.todos.known(KEY).flatMap(board.codec::read));
@@ -141,8 +136,8 @@ class OverruledWritesTest {
 
     @Test
     void shouldHaveNoUpdateGoOnFromAChangeThatIsOlderAndComesLater() {
-        begin(asValue(TODO));
-        board.happen(asValue(DOING));
+        begin(board.asValue(TODO));
+        board.happen(board.asValue(DOING));
         write(ValueCell::remove, true);
         board.subscriptions.on(board.node.changes.remove());
         for (Replica selection : List.of(board.todos, board.doings)) {
@@ -155,17 +150,17 @@ class OverruledWritesTest {
 
     @Test
     void shouldGoWithItsEntryWhenAComparisonTakesThatAway() {
-        begin(asValue(TODO));
-        write(asValue(OAT), true);
+        begin(board.asValue(TODO));
+        write(board.asValue(OAT), true);
         compareAway();
         assertEquals(Optional.empty(), board.todos.known(KEY));
     }
 
     @Test
     void shouldTakeNoLaterWriteWithItThatStands() {
-        begin(asValue(TODO));
-        write(asValue(TODO), true);
-        write(asValue(OAT), false);
+        begin(board.asValue(TODO));
+        write(board.asValue(TODO), true);
+        write(board.asValue(OAT), false);
         compareAway();
         board.assertShown(Optional.of(OAT), Optional.empty());
     }
