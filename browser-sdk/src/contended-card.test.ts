@@ -82,6 +82,17 @@ class History {
     };
   }
 
+  /** As a list does that may know nothing of a value: then it writes an object, which is refused and sent again as one. */
+  expectShowsWhatItSets(): void {
+    const card = { list: 'todo', text: this.log.length };
+    const [todos, doings] = this.#lists.map(({ replica }) => replica);
+    const cell = setDelta(card, this.#stamp('own'), FOREVER, DEFAULT_LIMITS, todos?.cell(KEY));
+    const op = { id: 1, cell };
+    for (const { replica } of this.#lists) replica.addPending(KEY, op);
+    this.#expect(todos?.get(KEY), card);
+    this.#expect(doings?.get(KEY), undefined);
+  }
+
   rest(): void {
     this.#answer();
     for (const tell of this.#changes.splice(0)) tell();
@@ -209,6 +220,13 @@ describe('a card that two write', () => {
       history.contendForAWhile();
       history.rest();
       history.expectReadsItsWrites();
+    });
+  });
+
+  it('is shown at once as it is set anew, if it is a value', () => {
+    holds([true], [...OPEN, 'done'], (history) => {
+      history.contendForAWhile();
+      history.expectShowsWhatItSets();
     });
   });
 });

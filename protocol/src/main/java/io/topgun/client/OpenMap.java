@@ -215,7 +215,14 @@ final class OpenMap {
 
     /** An entry with the own writes of late. Not for an object that only they would bring into a selection: they may have lost. */
     Cell withRecent(String key, Cell cell) {
-        return Cells.merge(receding.recent().get(this, key), cell);
+        return Cells.merge(receding.recent().get(this, key).filter(own -> !isSetOver(own, cell)), cell);
+    }
+
+    /** A merge has any value before any object; but one that is set in its place is sent again as a value, and as late. */
+    private static boolean isSetOver(Cell own, Cell cell) {
+        return own instanceof ValueCell value
+                && cell instanceof FieldsCell object
+                && Cells.setAt(object).compareTo(value.stamp()) > 0;
     }
 
     /** An update of a value writes all of it back, and a write that is sent again as one may be acknowledged behind a later one. */

@@ -1,5 +1,6 @@
 package io.topgun.client;
 
+import static io.topgun.client.Board.DOING;
 import static io.topgun.client.Board.KEY;
 import static io.topgun.client.Board.TODO;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Kinds;
+import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.protocol.Limits;
 import io.topgun.protocol.ObjectValues;
 import io.topgun.protocol.Op;
 import io.topgun.protocol.Selection;
@@ -53,6 +56,18 @@ class ContendedCardTest {
         history.contendForAWhile();
         history.write(history.board.set(TODO));
         history.assertReadsItsWrites();
+    }
+
+    /** A list that knows nothing of a value writes an object in its place, which is refused and sent again as one. */
+    @Property(seed = SEED)
+    void whoSetsAValueAnewIsShownItAtOnce(@ForAll long seed) {
+        History history = new History(seed, true, "todo", "doing", "done");
+        history.contendForAWhile();
+        Board board = history.board;
+        Optional<Cell> known = board.doings.known(KEY);
+        board.write(board.doings, KEY, board.codec.set(DOING, stamp -> Life.FOREVER, known, Limits.defaults()));
+        assertEquals(Optional.of(DOING), board.get(board.doings), history.log::toString);
+        assertEquals(Optional.empty(), board.get(board.todos), history.log::toString);
     }
 
     @Property(seed = SEED)
