@@ -174,7 +174,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         self = view.self();
         throttle = new Throttle(ports.eventLoops());
         gaps = new Gaps(ports.grace(), ports.nowMs());
-        uplinks = new Uplinks(self, me, ports.hubs(), ports.peers());
+        uplinks = new Uplinks(self, me, ports.hubs(), ports.peers(), ports.nowMs());
         downlinks = new Downlinks(self, ports.peers(), ports.clock(), ports.board());
         refs = new Refs(view.own());
         ports.directory().listen(seen -> settleSoon());

@@ -1,5 +1,6 @@
 package io.topgun.node.hub;
 
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What this node's hub was promised by another node's: which maps of which partitions it forwards, and how much of that has come.
@@ -19,6 +21,9 @@ import java.util.TreeMap;
 final class Uplink {
     /** Bundles that wait for one in front of them at most. */
     private static final int EARLY_MAX = 256;
+
+    /** Of the names in a wish that any link can carry each second. */
+    private static final long SMALL_WISH_BYTES = 4 << 10;
 
     /**
      * What is wanted of the other hub. Each client may bring maps of its own, so these are told by how they differ.
@@ -44,6 +49,10 @@ final class Uplink {
     private Set<String> touched = new HashSet<>();
 
     private Wish wish = new Wish(0, 0, new BitSet(), Set.of(), Set.of());
+    private long wishToldMs;
+    /** Of the names in it as it was told then, roughly. */
+    private long wishBytes;
+
     private long confirmedVersion;
     /** The partitions of that version; none if the other hub has forgotten it. */
     private BitSet promised = new BitSet();
@@ -95,6 +104,22 @@ final class Uplink {
     /** What was asked for last. */
     Wish wish() {
         return wish;
+    }
+
+    /** That leaves for the other hub, in the form that {@link #isAmendable} says. */
+    void wishTold(long nowMs) {
+        Stream<String> names =
+                isAmendable() ? Stream.concat(wish.added().stream(), wish.removed().stream()) : maps.stream();
+        wishToldMs = nowMs;
+        wishBytes = names.mapToLong(name -> name.length() + 1).sum();
+    }
+
+    /**
+     * Whether to tell again a wish that is not confirmed. A large one is not while it may still wait for the link: its copies would keep
+     * that full for as many times as long. A small one is, as the other hub forgets who is silent.
+     */
+    boolean isWishToBeRepeated(long nowMs, Delay delay) {
+        return wishBytes <= SMALL_WISH_BYTES || nowMs - wishToldMs >= delay.msFor(wishBytes);
     }
 
     void takesAmendments(boolean does) {
@@ -166,8 +191,8 @@ final class Uplink {
             untoldBytes += change.bytes();
         }
         if (born != bornThere) {
-            Arrival first = begin(bornThere, number);
-            return new Arrival(first.isWhole(), changes);
+            begin(bornThere, number);
+            return new Arrival(false, changes);
         }
         if (number <= received) { // it was given up before
             return Arrival.NOTHING;

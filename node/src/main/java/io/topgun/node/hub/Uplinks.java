@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The hubs of the nodes that this one reads partitions from. */
@@ -21,15 +22,22 @@ final class Uplinks {
     private final ActorRef<Hub.Command> replyTo;
     private final Function<NodeId, ActorRef<Hub.Command>> hubs;
     private final Peers peers;
+    private final LongSupplier nowMs;
     private final Map<NodeId, Uplink> byNode = new HashMap<>();
     /** Of the last wish, whoever it went to: a node that is wanted anew can tell it from the wishes before. */
     private long version;
 
-    Uplinks(NodeId self, ActorRef<Hub.Command> replyTo, Function<NodeId, ActorRef<Hub.Command>> hubs, Peers peers) {
+    Uplinks(
+            NodeId self,
+            ActorRef<Hub.Command> replyTo,
+            Function<NodeId, ActorRef<Hub.Command>> hubs,
+            Peers peers,
+            LongSupplier nowMs) {
         this.self = self;
         this.replyTo = replyTo;
         this.hubs = hubs;
         this.peers = peers;
+        this.nowMs = nowMs;
     }
 
     /** Asks each node for what is wanted of it, and lets go of those of whom nothing is. */
@@ -62,6 +70,7 @@ final class Uplinks {
     private void tellWish(NodeId node, Uplink link) {
         Uplink.Wish wish = link.wish();
         List<Integer> partitions = wish.partitions().stream().boxed().toList();
+        link.wishTold(nowMs.getAsLong());
         if (link.isAmendable()) {
             Hub.Want more = want(node, wish.version(), partitions, List.copyOf(wish.added()));
             tell(node, new Hub.Amend(wish.base(), more, List.copyOf(wish.removed())));
@@ -77,7 +86,7 @@ final class Uplinks {
             tellReceived(node, link);
             if (link.isConfirmed()) {
                 tell(node, new Hub.Still(node, self, link.wish().version(), replyTo));
-            } else {
+            } else if (link.isWishToBeRepeated(nowMs.getAsLong(), peers.delay(node))) {
                 tellWish(node, link);
             }
         });

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.partition.Change;
 import java.util.AbstractSet;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients with maps of their own come to a node that reads from another one. */
 class HubWishesTest {
@@ -39,6 +42,23 @@ class HubWishesTest {
     private void tick() {
         a.run(new Hub.Tick());
         hubs.settle();
+    }
+
+    private static String[] notesOf(int users) {
+        return IntStream.range(0, users).mapToObj(user -> "notes:" + user).toArray(String[]::new);
+    }
+
+    /** How often a wish is told in so many seconds in which nothing arrives. */
+    private long wishesIn(int seconds, Delay delay) {
+        hubs.delay = delay;
+        hubs.sent.clear();
+        for (int second = 0; second < seconds; second++) {
+            hubs.nowMs += 1_000;
+            tick();
+        }
+        return hubs.sent.stream()
+                .filter(message -> message instanceof Hub.Want || message instanceof Hub.Amend)
+                .count();
     }
 
     /** Those of these maps whose changes leave the other node. */
@@ -75,7 +95,7 @@ class HubWishesTest {
 
     @Test
     void shouldTellOnlyTheMapsThatHaveComeAndGone() {
-        comes(IntStream.range(0, 1_000).mapToObj(user -> "notes:" + user).toArray(String[]::new));
+        comes(notesOf(1_000));
         a.run(new Hub.NoInterest(comes("gone"), OptionalLong.empty(), Set.of("gone")));
         hubs.sent.clear();
         assertEquals(List.of(1L), comes("new").interests);
@@ -119,6 +139,37 @@ class HubWishesTest {
         assertEquals(List.of(1L), second.interests);
         assertEquals(List.of(1L), third.interests);
         assertEquals(List.of("first", "second", "third"), forwarded("first", "gone", "second", "third"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotRepeatALargeWishWhileItWaitsForTheLink(boolean isAmendment) {
+        if (isAmendment) {
+            comes("first");
+        }
+        hubs.losing = true;
+        Hubs.Listener many = comes(notesOf(30_000));
+        assertEquals(0, wishesIn(19, new Delay(0, 20_000)));
+        assertEquals(1, wishesIn(5, new Delay(0, 20_000)), "a probe is back that left behind it");
+        hubs.losing = false;
+        assertEquals(1, wishesIn(5, Delay.NONE));
+        assertEquals(List.of(1L), many.interests);
+    }
+
+    @Test
+    void shouldRepeatAWishThatDoesNotTakeTheLaneThatIsBehind() {
+        hubs.losing = true;
+        comes(notesOf(1_000));
+        assertEquals(5, wishesIn(5, new Delay(0, 20_000)));
+        assertEquals(0, wishesIn(5, new Delay(20_000, 0)));
+    }
+
+    @Test
+    void shouldNotFallSilentWhenASmallWishWaitsForTheLink() {
+        comes(notesOf(30_000));
+        hubs.losing = true;
+        comes("new");
+        assertEquals(5, wishesIn(5, new Delay(60_000, 60_000)));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
 import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.Delay;
 import io.topgun.node.cluster.Directory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
@@ -42,6 +43,7 @@ final class Hubs {
     final Map<NodeId, Host> hosts = new LinkedHashMap<>();
     final List<ClusterMessage> sent = new ArrayList<>();
     boolean losing;
+    Delay delay = Delay.NONE;
     long nowMs;
 
     Hubs(String... names) {
@@ -276,6 +278,11 @@ final class Hubs {
         @Override
         public void tell(NodeId to, int partition, PartitionReplica.Command command) {
             throw new AssertionError("hubs ask no replicas");
+        }
+
+        @Override
+        public Delay delay(NodeId to) {
+            return delay;
         }
 
         @Override
