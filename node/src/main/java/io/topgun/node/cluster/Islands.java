@@ -2,7 +2,6 @@ package io.topgun.node.cluster;
 
 import io.topgun.node.clock.NodeClock;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,6 +59,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
 
     private record Seen(ClusterView view) implements Command {}
 
+    /** Addresses of nodes that this one was told of, or knew when it last ran. */
+    record Known(Set<String> addresses) implements Command {}
+
     /**
      * One node tells another who is in its cluster.
      *
@@ -75,7 +77,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
 
     private final Cluster cluster;
     private final Consumer<Set<String>> onGreater;
-    private final KnownNodes known;
+    private final KnownNodes known = new KnownNodes();
     private final Map<NodeId, Contact> contacts = new HashMap<>();
     /** When those with names were last seen to leave, by their addresses. */
     private final Map<String, Long> leftMs = new HashMap<>();
@@ -85,30 +87,23 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     /**
      * A node's lookout.
      *
-     * @param known addresses of the nodes that it was told of or knew when it last ran
      * @param onGreater told the addresses of the greater cluster that this node is to join when it starts again
      */
-    public static Behavior<Command> create(
-            Directory directory, Collection<String> known, Consumer<Set<String>> onGreater) {
+    public static Behavior<Command> create(Directory directory, Consumer<Set<String>> onGreater) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             context.setLoggerName(Islands.class);
             timers.startTimerWithFixedDelay(new Tick(), EVERY);
             var self = context.getSelf();
             context.getSystem().eventStream().tell(new EventStream.Subscribe<>(Sighting.class, self.narrow()));
             directory.listen(view -> self.tell(new Seen(view)));
-            return new Islands(context, directory.view(), known, onGreater);
+            return new Islands(context, directory.view(), onGreater);
         }));
     }
 
-    private Islands(
-            ActorContext<Command> context,
-            ClusterView view,
-            Collection<String> known,
-            Consumer<Set<String>> onGreater) {
+    private Islands(ActorContext<Command> context, ClusterView view, Consumer<Set<String>> onGreater) {
         super(context);
         this.onGreater = onGreater;
         this.cluster = Cluster.get(context.getSystem());
-        this.known = new KnownNodes(known);
         this.view = view;
     }
 
@@ -121,6 +116,7 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
         switch (command) {
             case Tick tick -> call();
             case Seen seen -> onView(seen.view());
+            case Known more -> known.add(more.addresses());
             case Sighting sighting -> onSighting(sighting);
         }
         return this;

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
@@ -47,34 +49,37 @@ final class Joining {
     private final ActorSystem<?> system;
     private final List<String> told;
     private final Seeds seeds;
+    private final Consumer<Set<String>> onAsked;
     private final long sinceNanos = System.nanoTime();
     private final Set<String> callers = new LinkedHashSet<>();
     private List<Address> asked = List.of();
     private boolean isListening;
 
-    private Joining(ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed) {
+    private Joining(
+            ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed, Consumer<Set<String>> onAsked) {
         this.system = system;
         this.told = told;
         this.seeds = seeds;
         this.isListening = mayBeMissed;
+        this.onAsked = onAsked;
     }
 
     /**
-     * Asks the seeds that a node was told of; gives those that were asked.
+     * Asks the seeds that a node was told of.
      *
      * @param mayBeMissed whether a cluster may know this address, of which the disk tells nothing: with nobody to ask it listens before it
      *     begins one, in which it would show empty maps and give locks that others hold
+     * @param onAsked told the addresses of the seeds whenever they change: should this node begin a cluster, they may be in another
      */
-    static List<Address> start(ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed) {
-        Joining joining = new Joining(system, told, seeds, mayBeMissed);
+    static void start(
+            ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed, Consumer<Set<String>> onAsked) {
+        Joining joining = new Joining(system, told, seeds, mayBeMissed, onAsked);
         joining.ask(false);
-        List<Address> asked = joining.asked;
         // Names are looked up, and a name service may take its time.
         system.systemActorOf(
                 Behaviors.supervise(Behaviors.setup(joining::behavior)).onFailure(SupervisorStrategy.resume()),
                 "joining",
                 DispatcherSelector.blocking());
-        return asked;
     }
 
     private Behavior<Command> behavior(ActorContext<Command> context) {
@@ -113,13 +118,11 @@ final class Joining {
     private void ask(boolean anew) {
         Address own = Cluster.get(system).selfMember().address();
         String self = Membership.hostPort(own);
-        List<String> found = Stream.concat(
-                        told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
-                .toList();
+        List<String> found =
+                told.stream().flatMap(seed -> SeedNames.addresses(seed, self)).toList();
+        List<String> all = Stream.concat(found.stream(), callers.stream()).toList();
         int waits = (int) ((System.nanoTime() - sinceNanos) / PATIENCE.toNanos());
-        List<Address> order = seeds.order(self, found, waits).stream()
-                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
-                .toList();
+        List<Address> order = addresses(seeds.order(self, all, waits));
         if (isListening && order.equals(List.of(own))) {
             return;
         }
@@ -128,6 +131,15 @@ final class Joining {
         if (!order.equals(asked) || (anew && !begins)) {
             asked = order;
             Cluster.get(system).manager().tell(new JoinSeedNodes(order));
+            // Nodes that have names answer at none of their addresses, and would log each call there for good.
+            List<Address> lasting = addresses(seeds.order(self, NodeId.hasName(self) ? told : found, waits));
+            onAsked.accept(lasting.stream().map(Address::toString).collect(Collectors.toSet()));
         }
+    }
+
+    private List<Address> addresses(List<String> hostPorts) {
+        return hostPorts.stream()
+                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
+                .toList();
     }
 }

@@ -18,9 +18,9 @@ public final class KnownNodes {
 
     private List<NodeInfo> before = List.of();
 
-    /** With some that it was told of, or knew when it last ran. */
-    public KnownNodes(Collection<String> addresses) {
-        addresses.forEach(address -> stores.put(address, OptionalLong.empty()));
+    /** Some that this node was told of, or knew when it last ran. */
+    void add(Collection<String> addresses) {
+        addresses.forEach(address -> stores.putIfAbsent(address, OptionalLong.empty()));
     }
 
     /** Takes note of who is there. */

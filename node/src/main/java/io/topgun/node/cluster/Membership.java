@@ -3,7 +3,6 @@ package io.topgun.node.cluster;
 import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.vitals.Vitals;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -65,15 +64,16 @@ public final class Membership {
      */
     public void join(ClusterSettings settings, Seeds seeds, DistributedDirectory directory, boolean isEmpty) {
         boolean mayBeMissed = isEmpty && settings.port() != 0;
-        Set<String> known = new HashSet<>(lastSeen(seeds).had().keySet()); // who are not asked where it has given way
+        Set<String> known = Set.copyOf(lastSeen(seeds).had().keySet()); // who are not asked where it has given way
         int lastSize = seeds.kept().had().size();
         if (known.isEmpty() && lastSize > Math.max(settings.replicas(), settings.initialSize())) {
             LOG.warn(
                     "This node had another address when it was one of {}. If it begins a cluster now, the partitions that it lacks begin empty: see topgun.cluster.initial-size",
                     lastSize);
         }
-        Joining.start(system, settings.seeds(), seeds, mayBeMissed).forEach(asked -> known.add(asked.toString()));
-        Vitals.of(system).start(Islands.create(directory, known, greater -> giveWay(seeds, greater)), "islands");
+        var islands = Vitals.of(system).start(Islands.create(directory, greater -> giveWay(seeds, greater)), "islands");
+        islands.tell(new Islands.Known(known));
+        Joining.start(system, settings.seeds(), seeds, mayBeMissed, asked -> islands.tell(new Islands.Known(asked)));
         Downing.start(system);
         LastVote.keep(system);
         Executor disk = oneAtATime();

@@ -27,7 +27,12 @@ public record NodeId(String address, long uid) implements Comparable<NodeId> {
 
     /** Whether it is found through a name service. */
     boolean hasName() {
-        return ClusterSettings.isName(hostPort().substring(0, hostPort().lastIndexOf(':')));
+        return hasName(hostPort());
+    }
+
+    /** The same of a {@code host:port}. */
+    static boolean hasName(String hostPort) {
+        return ClusterSettings.isName(hostPort.substring(0, hostPort.lastIndexOf(':')));
     }
 
     /** As records are compared, but the uid first: it differs nearly always, and its hash needs no look at the address. */

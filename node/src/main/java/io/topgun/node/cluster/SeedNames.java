@@ -25,20 +25,23 @@ final class SeedNames {
         try {
             return seed.equals(self)
                     ? Stream.of(seed)
-                    : addresses(seed, InetAddress.getAllByName(seed.substring(0, colon)));
+                    : addresses(seed, self, InetAddress.getAllByName(seed.substring(0, colon)));
         } catch (UnknownHostException e) {
             return Stream.of(seed); // not known yet, perhaps: it is looked up again
         }
     }
 
-    static Stream<String> addresses(String seed, InetAddress[] addresses) {
+    /** Where nodes go by names, one with several addresses may be of a single node, too, which answers to nothing else. */
+    static Stream<String> addresses(String seed, String self, InetAddress[] addresses) {
         long ipv6 =
                 Arrays.stream(addresses).filter(Inet6Address.class::isInstance).count();
-        boolean isOneNode = ipv6 <= 1 && addresses.length - ipv6 <= 1;
+        if (ipv6 <= 1 && addresses.length - ipv6 <= 1) {
+            return Stream.of(seed);
+        }
         String port = seed.substring(seed.lastIndexOf(':'));
-        return isOneNode
-                ? Stream.of(seed)
-                : Arrays.stream(addresses).map(SeedNames::text).sorted().map(address -> address + port);
+        Stream<String> all =
+                Arrays.stream(addresses).map(SeedNames::text).sorted().map(address -> address + port);
+        return NodeId.hasName(self) ? Stream.concat(all, Stream.of(seed)) : all;
     }
 
     /** A node answers only to its host as it is spelled, so as people and tools do that: RFC 5952, not with each zero as Java. */

@@ -2,11 +2,10 @@ package io.topgun.node.locks;
 
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.KnownNodes;
-import java.util.List;
 
 /** The nodes that this one has seen in its cluster and not seen leave: those that were given up may go on as a cluster of their own. */
 final class Census {
-    private final KnownNodes known = new KnownNodes(List.of());
+    private final KnownNodes known = new KnownNodes();
 
     synchronized void note(ClusterView view) {
         known.see(view);

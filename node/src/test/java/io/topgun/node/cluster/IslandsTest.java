@@ -89,7 +89,8 @@ class IslandsTest {
         NodeId id = NodeId.of(Cluster.get(node).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
                 node, new NodeInfo(id, id.uid(), 1, "", true, false, Replicas.NONE), Roster.NONE);
-        node.systemActorOf(Islands.create(directory, known, greater::addAll), "islands", Props.empty());
+        node.systemActorOf(Islands.create(directory, greater::addAll), "islands", Props.empty())
+                .tell(new Islands.Known(known));
         Cluster.get(node)
                 .manager()
                 .tell(Join.create(Cluster.get(other).selfMember().address()));
@@ -201,7 +202,7 @@ class IslandsTest {
         lost.terminate();
         awaitEnd(lost);
         ActorSystem<Object> wiped = start(1, port);
-        Joining.start(wiped, List.of(), new Seeds(disk.resolve("members")), true);
+        Joining.start(wiped, List.of(), new Seeds(disk.resolve("members")), true, asked -> {});
         await().atMost(PATIENCE)
                 .until(() -> Cluster.get(wiped).selfMember().status().equals(MemberStatus.up()));
         assertEquals(3, Cluster.get(wiped).state().members().size());

@@ -37,7 +37,7 @@ class JoiningTest {
     void shouldFindAClusterThatBeganJustAfterItAsked() {
         Cluster begun = Cluster.get(first);
         String address = Membership.hostPort(begun.selfMember().address());
-        Joining.start(second, List.of(address), new Seeds(directory.resolve("members")), false);
+        Joining.start(second, List.of(address), new Seeds(directory.resolve("members")), false, asked -> {});
         Cluster asking = Cluster.get(second);
         // Meanwhile it is told that there is none.
         await().during(Duration.ofMillis(500))

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class KnownNodesTest {
     private static final NodeInfo SELF = node("a", 1);
 
-    private final KnownNodes known = new KnownNodes(List.of());
+    private final KnownNodes known = new KnownNodes();
 
     private static NodeInfo node(String address, long storeId) {
         return new NodeInfo(new NodeId(address, 1), storeId, 1, "", true, false, Replicas.NONE);

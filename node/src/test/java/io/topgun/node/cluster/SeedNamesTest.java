@@ -23,7 +23,15 @@ class SeedNamesTest {
         };
         assertEquals(
                 List.of("10.0.0.1:7270", "10.0.0.2:7270", "[fd00::1]:7270"),
-                SeedNames.addresses("nodes:7270", addresses).toList());
+                SeedNames.addresses("nodes:7270", "[fd00::2]:7270", addresses).toList());
+    }
+
+    @Test
+    void shouldKeepANameWithSeveralAddressesWhereNodesGoByNames() throws UnknownHostException {
+        InetAddress[] addresses = {address(10, 0, 0, 1), address(10, 0, 1, 1)};
+        assertEquals(
+                List.of("10.0.0.1:7270", "10.0.1.1:7270", "a:7270"),
+                SeedNames.addresses("a:7270", "b:7270", addresses).toList());
     }
 
     @Test
@@ -40,12 +48,12 @@ class SeedNamesTest {
     void shouldKeepANameOfOneNode() throws UnknownHostException {
         assertEquals(
                 List.of("node-0.nodes:7270"),
-                SeedNames.addresses("node-0.nodes:7270", new InetAddress[] {address(10, 0, 0, 1)})
+                SeedNames.addresses("node-0.nodes:7270", "10.0.0.2:7270", new InetAddress[] {address(10, 0, 0, 1)})
                         .toList());
         InetAddress[] both = {address(10, 0, 0, 1), address(0xfd, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1)};
         assertEquals(
                 List.of("node-0.nodes:7270"),
-                SeedNames.addresses("node-0.nodes:7270", both).toList());
+                SeedNames.addresses("node-0.nodes:7270", "10.0.0.2:7270", both).toList());
         for (String seed : List.of("127.0.0.1:7270", "no-such-host.invalid:7270")) {
             assertEquals(List.of(seed), SeedNames.addresses(seed, "self:7270").toList());
         }
