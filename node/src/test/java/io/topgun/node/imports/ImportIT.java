@@ -12,9 +12,6 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.node.NodeProcess;
 import io.topgun.node.imports.Commands.Run;
 import io.topgun.protocol.CborReader;
-import io.topgun.protocol.Entry;
-import io.topgun.protocol.Message;
-import io.topgun.protocol.WireClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -27,9 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -367,37 +361,7 @@ class ImportIT {
         return URI.create("ws://127.0.0.1:" + port + "/sync");
     }
 
-    /** What a new subscriber is told, each entry of which must come once. */
     private Map<String, Cell> read(String map) throws Exception {
-        Map<String, Cell> cells = new ConcurrentHashMap<>();
-        CompletableFuture<Void> synced = new CompletableFuture<>();
-        Message.Hello hello = Message.Hello.of("reader", Optional.empty(), 0, "test");
-        try (WireClient client = WireClient.connect(sync(), hello, new WireClient.Listener() {
-            @Override
-            public void onFrame(List<Message> messages) {
-                messages.forEach(this::take);
-            }
-
-            private void take(Message message) {
-                if (message instanceof Message.Snapshot chunk) {
-                    for (Entry entry : chunk.entries()) {
-                        if (cells.put(entry.key(), entry.cell()) != null) {
-                            synced.completeExceptionally(new AssertionError("Twice: " + entry.key()));
-                        }
-                    }
-                } else if (message instanceof Message.Synced) {
-                    synced.complete(null);
-                }
-            }
-
-            @Override
-            public void onClosed(int code, String reason) {
-                synced.completeExceptionally(new IOException(code + " " + reason));
-            }
-        })) {
-            client.send(new Message.Subscribe(1, List.of(map), Map.of())).join();
-            synced.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        }
-        return cells;
+        return FirstSync.of(sync(), map, PATIENCE);
     }
 }
