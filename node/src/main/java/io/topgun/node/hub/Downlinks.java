@@ -6,6 +6,7 @@ import io.topgun.node.partition.Change;
 import io.topgun.node.partition.Peers;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** The hubs of the nodes that read partitions from this one. */
 final class Downlinks {
@@ -18,24 +19,26 @@ final class Downlinks {
     private final Peers peers;
     private final NodeClock clock;
     private final SourceBoard board;
+    private final LongSupplier nowMs;
     private final Map<NodeId, Downlink> byNode = new HashMap<>();
     private long nextBorn = 1;
 
-    Downlinks(NodeId self, Peers peers, NodeClock clock, SourceBoard board) {
+    Downlinks(NodeId self, Peers peers, NodeClock clock, SourceBoard board, LongSupplier nowMs) {
         this.self = self;
         this.peers = peers;
         this.clock = clock;
         this.board = board;
+        this.nowMs = nowMs;
     }
 
-    void onWant(Hub.Want want, long nowMs) {
+    void onWant(Hub.Want want) {
         if (!want.to().equals(self)) {
             return; // the one that ran at this address before
         }
         Downlink link = byNode.computeIfAbsent(want.who(), none -> new Downlink(want.replyTo(), nextBorn++));
         send(link); // what was promised before
         if (want.version() >= link.version()) { // a large one may be overtaken by the next
-            link.promise(want, nowMs);
+            link.promise(want, nowMs.getAsLong());
         }
         confirm(link);
         if (link.isUnwanted()) {
@@ -43,7 +46,7 @@ final class Downlinks {
         }
     }
 
-    void onAmend(Hub.Amend amend, long nowMs) {
+    void onAmend(Hub.Amend amend) {
         Hub.Want want = amend.want();
         Downlink link = byNode.get(want.who());
         if (!want.to().equals(self) || (link != null && link.version() > want.version())) {
@@ -51,12 +54,12 @@ final class Downlinks {
         }
         if (link != null && link.version() == amend.base()) {
             send(link); // what was promised before
-            link.amend(amend, nowMs);
+            link.amend(amend, nowMs.getAsLong());
         }
-        onStill(new Hub.Still(self, want.who(), want.version(), want.replyTo()), nowMs);
+        onStill(new Hub.Still(self, want.who(), want.version(), want.replyTo()));
     }
 
-    void onStill(Hub.Still still, long nowMs) {
+    void onStill(Hub.Still still) {
         if (!still.to().equals(self)) {
             return;
         }
@@ -67,14 +70,18 @@ final class Downlinks {
             peers.reply(still.replyTo().narrow(), new Hub.Confirmed(self, 0, 0, 0, clock.nowMs(), ageMs, true));
             return;
         }
-        link.heard(nowMs);
+        link.heard(nowMs.getAsLong());
         send(link); // so that what is on its way is not taken for lost
         confirm(link);
     }
 
     void onReceived(Hub.Received received) {
         Downlink link = byNode.get(received.who());
-        if (link != null && link.born() == received.born()) {
+        if (link == null) {
+            return;
+        }
+        link.heard(nowMs.getAsLong());
+        if (link.born() == received.born()) {
             link.received(received.number());
         }
     }
@@ -115,7 +122,7 @@ final class Downlinks {
         return byNode.values().stream().anyMatch(link -> link.maps().contains(map));
     }
 
-    void forgetTheSilent(long nowMs) {
-        byNode.values().removeIf(link -> nowMs - link.heardMs() > SILENT_MS);
+    void forgetTheSilent() {
+        byNode.values().removeIf(link -> nowMs.getAsLong() - link.heardMs() > SILENT_MS);
     }
 }

@@ -175,7 +175,7 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
         throttle = new Throttle(ports.eventLoops());
         gaps = new Gaps(ports.grace(), ports.nowMs());
         uplinks = new Uplinks(self, me, ports.hubs(), ports.peers(), ports.nowMs());
-        downlinks = new Downlinks(self, ports.peers(), ports.clock(), ports.board());
+        downlinks = new Downlinks(self, ports.peers(), ports.clock(), ports.board(), ports.nowMs());
         refs = new Refs(view.own());
         ports.directory().listen(seen -> settleSoon());
         // One that comes is in the next view, with all others that have come by then.
@@ -206,13 +206,13 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
             case Flush flush -> flush(throttle.waitMs(ports.nowMs().getAsLong()));
             case Want want -> {
                 ports.selections().add(want.maps()); // before it is promised
-                downlinks.onWant(want, ports.nowMs().getAsLong());
+                downlinks.onWant(want);
             }
             case Amend amend -> {
                 ports.selections().add(amend.want().maps());
-                downlinks.onAmend(amend, ports.nowMs().getAsLong());
+                downlinks.onAmend(amend);
             }
-            case Still still -> downlinks.onStill(still, ports.nowMs().getAsLong());
+            case Still still -> downlinks.onStill(still);
             case Confirmed confirmed -> onConfirmed(confirmed);
             case Forwarded forwarded ->
                 uplinks.onForwarded(forwarded).ifPresent(arrival -> onArrival(arrival, forwarded.who()));
@@ -305,13 +305,12 @@ public final class Hub extends AbstractBehavior<Hub.Command> {
     }
 
     private void onTick() {
-        long nowMs = ports.nowMs().getAsLong();
         settle(); // maps that nobody wants any more
         uplinks.tick();
         if (ports.clock().fault().isPresent()) {
             uplinks.askTheTime(view.nodes()); // the one that was wrong may have started again
         }
-        downlinks.forgetTheSilent(nowMs);
+        downlinks.forgetTheSilent();
         ports.selections().retain(name -> interests.maps().contains(name) || downlinks.haveOf(name));
         if (gaps.isAnyOverdue()) {
             interests.all().forEach(Subscriber::onLost);

@@ -116,7 +116,7 @@ final class Uplink {
 
     /**
      * Whether to tell again a wish that is not confirmed. A large one is not while it may still wait for the link: its copies would keep
-     * that full for as many times as long. A small one is, as the other hub forgets who is silent.
+     * that full for as many times as long. A small one is, so as not to wait for a probe when a link has healed.
      */
     boolean isWishToBeRepeated(long nowMs, Delay delay) {
         return wishBytes <= SMALL_WISH_BYTES || nowMs - wishToldMs >= delay.msFor(wishBytes);
@@ -177,12 +177,12 @@ final class Uplink {
         return untoldBytes >= Downlink.RECEIPT_BYTES;
     }
 
-    /** What has come, as a node tells it now; nothing if it has told that. */
+    /** What has come, as a node tells it now; nothing if it has told that, unless it may be all that the other hub hears. */
     Optional<Hub.Received> receipt(NodeId self) {
         Optional<Hub.Received> before = told;
         told = Optional.of(new Hub.Received(self, born, early.isEmpty() ? received : early.lastKey()));
         untoldBytes = 0;
-        return told.equals(before) ? Optional.empty() : told;
+        return told.equals(before) && isConfirmed() ? Optional.empty() : told;
     }
 
     /** A bundle has come, with its number since {@code bornThere}. */

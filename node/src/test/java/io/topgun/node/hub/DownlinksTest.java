@@ -22,19 +22,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DownlinksTest {
+    private long nowMs = 100_000;
+
     @Test
     void shouldForgetWhatWasPromisedToANodeOnlyOnceThatIsSilent() {
         Hubs.Host host = new Hubs("a").host("a");
-        Downlinks downlinks = new Downlinks(host.id, Peers.NONE, host.clock, host.board);
+        Downlinks downlinks = new Downlinks(host.id, Peers.NONE, host.clock, host.board, () -> nowMs);
         ActorRef<Hub.Command> others = TestInbox.<Hub.Command>create().getRef();
         for (String name : List.of("silent", "heard")) {
             NodeId who = new NodeId(name, 1);
-            downlinks.onWant(new Hub.Want(host.id, who, 1, List.of(3), List.of(name), others, true), 100_000);
+            downlinks.onWant(new Hub.Want(host.id, who, 1, List.of(3), List.of(name), others, true));
         }
-        downlinks.onStill(new Hub.Still(host.id, new NodeId("heard", 1), 1, others), 120_000);
-        downlinks.forgetTheSilent(130_000);
+        nowMs = 120_000;
+        downlinks.onStill(new Hub.Still(host.id, new NodeId("heard", 1), 1, others));
+        nowMs = 130_000;
+        downlinks.forgetTheSilent();
         assertTrue(downlinks.haveOf("silent"));
-        downlinks.forgetTheSilent(130_001);
+        nowMs++;
+        downlinks.forgetTheSilent();
         assertFalse(downlinks.haveOf("silent"));
         assertTrue(downlinks.haveOf("heard"));
     }
@@ -44,12 +49,12 @@ class DownlinksTest {
     @CsvSource({"4, 4", "1, 2"})
     void shouldHaveLessOnItsWayToEachOfManyNodesButNeverTooLittleForAReceipt(int shareMib, int sentMib) {
         Hubs.Host host = new Hubs("a").host("a");
-        Downlinks downlinks = new Downlinks(host.id, Peers.NONE, host.clock, host.board);
+        Downlinks downlinks = new Downlinks(host.id, Peers.NONE, host.clock, host.board, () -> nowMs);
         TestInbox<Hub.Command> others = TestInbox.create();
         long nodes = (Downlinks.UNDER_WAY_BYTES_MAX >> 20) / shareMib;
         for (int node = 0; node < nodes; node++) {
             NodeId who = new NodeId("other" + node, node);
-            downlinks.onWant(new Hub.Want(host.id, who, 1, List.of(3), List.of("m"), others.getRef(), true), 0);
+            downlinks.onWant(new Hub.Want(host.id, who, 1, List.of(3), List.of("m"), others.getRef(), true));
         }
         byte[] value = new CborWriter().bytes(new byte[1_100_000]).toByteArray();
         List<Entry> large = List.of(new Entry("m", "k", ValueCell.set(Stamp.of(1, 0, "w"), value, Life.FOREVER)));

@@ -165,7 +165,20 @@ class HubWishesTest {
     }
 
     @Test
-    void shouldNotFallSilentWhenASmallWishWaitsForTheLink() {
+    void shouldKeepAPromiseWhoseConfirmationWaitsForTheLink() {
+        hubs.losing = true;
+        hubs.sent.clear();
+        comes(notesOf(1_000));
+        for (int second = 0; second < 40; second++) {
+            List.copyOf(hubs.sent).forEach(message -> b.run((Hub.Command) message));
+            b.run(new Hub.Tick());
+            assertEquals(0, wishesIn(1, new Delay(60_000, 60_000)));
+        }
+        assertEquals(List.of("notes:7"), forwarded("notes:7"));
+    }
+
+    @Test
+    void shouldRepeatASmallWishThoughTheLinkIsBehind() {
         comes(notesOf(30_000));
         hubs.losing = true;
         comes("new");
