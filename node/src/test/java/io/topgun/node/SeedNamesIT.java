@@ -21,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class SeedNamesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    /** Of three calls on those who are missed. */
-    private static final Duration QUIET = Duration.ofSeconds(6);
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final int port = NodeProcess.freePort();
@@ -60,16 +58,8 @@ class SeedNamesIT {
     @Test
     void shouldJoinANodeThatHasSeveralAddressesByItsName() throws Exception {
         String[] names = {"127.0.0.1 a", "127.0.0.11 a", "127.0.0.2 b"};
-        NodeProcess first = start("a", "a", names);
-        awaitOutput(first, " is ready");
-        awaitOutput(start("b", "a", names), " is ready");
-        await("no more calls at an address that it does not answer to")
-                .atMost(PATIENCE)
-                .until(() -> {
-                    String before = first.output();
-                    await().during(QUIET).until(() -> true);
-                    return !first.output().substring(before.length()).contains("unknown local address");
-                });
+        awaitOutput(start("a", "a", names), " is ready");
+        awaitOutput(start("b", "a", names), "has joined a:");
     }
 
     @Test

@@ -69,7 +69,7 @@ final class Joining {
      *
      * @param mayBeMissed whether a cluster may know this address, of which the disk tells nothing: with nobody to ask it listens before it
      *     begins one, in which it would show empty maps and give locks that others hold
-     * @param onAsked told the addresses of the seeds whenever they change: should this node begin a cluster, they may be in another
+     * @param onAsked told whom it asks whenever that changes: should this node begin a cluster, they may be in another
      */
     static void start(
             ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed, Consumer<Set<String>> onAsked) {
@@ -118,11 +118,13 @@ final class Joining {
     private void ask(boolean anew) {
         Address own = Cluster.get(system).selfMember().address();
         String self = Membership.hostPort(own);
-        List<String> found =
-                told.stream().flatMap(seed -> SeedNames.addresses(seed, self)).toList();
-        List<String> all = Stream.concat(found.stream(), callers.stream()).toList();
+        List<String> found = Stream.concat(
+                        told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
+                .toList();
         int waits = (int) ((System.nanoTime() - sinceNanos) / PATIENCE.toNanos());
-        List<Address> order = addresses(seeds.order(self, all, waits));
+        List<Address> order = seeds.order(self, found, waits).stream()
+                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
+                .toList();
         if (isListening && order.equals(List.of(own))) {
             return;
         }
@@ -131,15 +133,7 @@ final class Joining {
         if (!order.equals(asked) || (anew && !begins)) {
             asked = order;
             Cluster.get(system).manager().tell(new JoinSeedNodes(order));
-            // Nodes that have names answer at none of their addresses, and would log each call there for good.
-            List<Address> lasting = addresses(seeds.order(self, NodeId.hasName(self) ? told : found, waits));
-            onAsked.accept(lasting.stream().map(Address::toString).collect(Collectors.toSet()));
+            onAsked.accept(order.stream().map(Address::toString).collect(Collectors.toSet()));
         }
-    }
-
-    private List<Address> addresses(List<String> hostPorts) {
-        return hostPorts.stream()
-                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
-                .toList();
     }
 }
