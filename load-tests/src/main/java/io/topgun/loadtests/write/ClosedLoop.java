@@ -63,7 +63,7 @@ final class ClosedLoop implements Loop {
         try {
             all.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new IOException("A write failed", e.getCause());
+            throw new IOException("A write failed: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
             throw new IOException("Writes were not answered in " + atMost, e);
         }
