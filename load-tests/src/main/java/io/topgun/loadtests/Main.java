@@ -224,12 +224,14 @@ public final class Main {
             case "cities" -> new CitiesBench(rounds, System.out).run(data);
             case "codec" -> new CodecBench(rounds, System.out).run(data);
             case "merge" -> new MergeBench(rounds, System.out).run();
-            default -> bench(request, rounds, data);
+            default -> {
+                return bench(request, rounds, data);
+            }
         }
         return 0;
     }
 
-    private static void bench(Request request, int rounds, Path data) throws IOException, InterruptedException {
+    private static int bench(Request request, int rounds, Path data) throws IOException, InterruptedException {
         List<String> names = request.words().isEmpty() ? List.copyOf(SCENARIOS.keySet()) : request.words();
         List<Scenario<?>> chosen = new ArrayList<>();
         for (String name : names) {
@@ -243,7 +245,7 @@ public final class Main {
                 Duration.ofSeconds(request.number("--warm-up", 15)),
                 request.names("--only"),
                 report);
-        bench.run(chosen, data, System.err, System.out);
+        return bench.run(chosen, data, System.err, System.out) ? 0 : 1;
     }
 
     private static int nodes(Request request) {

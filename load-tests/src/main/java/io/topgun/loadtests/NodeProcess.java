@@ -58,14 +58,16 @@ public final class NodeProcess implements AutoCloseable {
         var unused = process.onExit().thenRun(() -> Runtime.getRuntime().removeShutdownHook(end));
     }
 
-    /** Starts a node on a free port; it is not ready yet. */
+    /** Starts a node on a free port; it is not ready yet. What it says is kept beside its directory, in {@code NAME.log}. */
     public static NodeProcess start(Path data) throws IOException {
         return start(data, List.of(), List.of());
     }
 
     /** The same with flags of the JVM and of its own. */
     public static NodeProcess start(Path data, List<String> jvmFlags, List<String> flags) throws IOException {
-        return start(startCommand(root(), data, jvmFlags, flags), Map.of(), Optional.empty());
+        Path log = data.resolveSibling(data.getFileName() + ".log");
+        Files.createDirectories(log.getParent());
+        return start(startCommand(root(), data, jvmFlags, flags), Map.of(), Optional.of(log));
     }
 
     /** Runs a {@link #startCommand} with variables in its environment, and appends all it writes to a file. */

@@ -27,8 +27,12 @@ public record Bench(int rounds, Duration time, Duration warmUp, List<String> onl
         return only.isEmpty() || only.contains(entrant.name()) || entrant.name().equals(Entrant.OURS);
     }
 
-    /** Runs scenarios with data in a directory, tells how it goes on one stream and what came out on the other. */
-    public void run(List<Scenario<?>> scenarios, Path directory, PrintStream progress, PrintStream out)
+    /**
+     * Runs scenarios with data in a directory, tells how it goes on one stream and what came out on the other.
+     *
+     * @return whether nobody failed: some who take part beside ours are our nodes, too
+     */
+    public boolean run(List<Scenario<?>> scenarios, Path directory, PrintStream progress, PrintStream out)
             throws IOException, InterruptedException {
         Path files = Files.createDirectories(NodeProcess.root().resolve(report));
         List<Results> all = new ArrayList<>();
@@ -40,6 +44,7 @@ public record Bench(int rounds, Duration time, Duration warmUp, List<String> onl
             HtmlReport.write(all, files.resolve("bench.html"));
         }
         out.println("written to " + files.resolve("bench.html") + " and bench.json beside it");
+        return all.stream().allMatch(results -> results.failed().isEmpty());
     }
 
     /** Runs a scenario without a report, for tests; gives the goals that were not reached, in words. */

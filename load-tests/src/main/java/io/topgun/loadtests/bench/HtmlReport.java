@@ -58,6 +58,7 @@ final class HtmlReport {
                         paragraph(html, verdict.isReached() ? "li" : "li class=\"missed\"", "Goal: " + verdict));
         results.entrants().forEach((name, remark) -> paragraph(html, "li", name + ": " + remark));
         results.skipped().forEach((name, why) -> paragraph(html, "li", "Skipped: " + name + ": " + why));
+        results.failed().forEach((name, why) -> paragraph(html, "li", "Failed: " + name + ": " + why));
         results.proofs().forEach((name, proof) -> paragraph(html, "li", "Proof: " + name + ": " + proof));
         html.append("</ul>\n");
     }

@@ -28,6 +28,7 @@ final class JsonReport {
         json.put("after", results.after().since(results.before()));
         json.put("entrants", results.entrants());
         json.put("skipped", results.skipped());
+        json.put("failed", results.failed());
         json.put("proofs", results.proofs());
         json.put("goals", results.verdicts().stream().map(Object::toString).toList());
         json.put("samples", results.samples().stream().map(JsonReport::of).toList());

@@ -12,7 +12,8 @@ import java.util.Optional;
  * What came out of a scenario.
  *
  * @param entrants remark of each entrant that ran, by name
- * @param skipped why an entrant did not run, by name
+ * @param skipped why an entrant cannot run here, by name
+ * @param failed what ended one that can, by name
  * @param proofs what was compared at the end, by name of the entrant
  */
 record Results(
@@ -24,6 +25,7 @@ record Results(
         Machine after,
         Map<String, String> entrants,
         Map<String, String> skipped,
+        Map<String, String> failed,
         Map<String, String> proofs,
         List<Metric> columns,
         List<Metric> ratios,
@@ -100,7 +102,7 @@ record Results(
         for (Goal goal : goals) {
             Optional<Verdict> verdict = verdict(goal);
             if (verdict.isEmpty()) {
-                missed.add(goal + ": not measured, skipped: " + skipped);
+                missed.add(goal + ": not measured, skipped: " + skipped + ", failed: " + failed);
             } else if (!verdict.get().isReached()) {
                 missed.add(verdict.get().toString());
             }

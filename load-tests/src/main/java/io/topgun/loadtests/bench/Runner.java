@@ -24,6 +24,7 @@ final class Runner<C> {
     private final PrintStream progress;
     private final Map<Entrant<C>, Contender<C>> running = new LinkedHashMap<>();
     private final Map<String, String> skipped = new LinkedHashMap<>();
+    private final Map<String, String> failed = new LinkedHashMap<>();
     private final List<Results.Taken> samples = new ArrayList<>();
 
     Runner(Scenario<C> scenario, Bench settings, PrintStream progress) {
@@ -69,7 +70,7 @@ final class Runner<C> {
                     throw e;
                 }
                 endAllBut(others);
-                skipped.put(entrant.name(), "did not start: " + e);
+                failed.put(entrant.name(), "did not start: " + e);
                 say("OUT " + entrant.name() + ": " + e);
             }
         }
@@ -116,7 +117,7 @@ final class Runner<C> {
         return List.copyOf(running.entrySet());
     }
 
-    /** A step with all in turn. A peer that fails is out, with all its samples; if ours fails, so does the run. */
+    /** A step with all in turn. Another that fails is out, with all its samples; if ours fails, the run ends. */
     private void attemptAll(List<Map.Entry<Entrant<C>, Contender<C>>> all, Step<C> step)
             throws IOException, InterruptedException {
         for (Map.Entry<Entrant<C>, Contender<C>> one : all) {
@@ -130,7 +131,7 @@ final class Runner<C> {
                 say("OUT " + name + ": " + e);
                 running.remove(one.getKey());
                 samples.removeIf(taken -> taken.entrant().equals(name));
-                skipped.put(name, "failed: " + e);
+                failed.put(name, e.toString());
                 one.getValue().close();
             }
         }
@@ -168,6 +169,7 @@ final class Runner<C> {
                 Machine.now(),
                 remarks,
                 skipped,
+                failed,
                 proofs,
                 scenario.columns(),
                 scenario.ratios(),

@@ -28,6 +28,7 @@ final class TextReport {
         out.println();
         results.entrants().forEach((name, remark) -> out.println(name + ": " + remark));
         results.skipped().forEach((name, why) -> out.println("skipped: " + name + ": " + why));
+        results.failed().forEach((name, why) -> out.println("failed: " + name + ": " + why));
         results.proofs().forEach((name, proof) -> out.println("proof: " + name + ": " + proof));
         results.verdicts().forEach(verdict -> out.println("goal: " + verdict));
     }

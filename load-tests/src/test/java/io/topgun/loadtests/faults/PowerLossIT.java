@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -50,9 +51,11 @@ final class PowerLossIT {
     void shouldKnowWhoHasALockWhenThePowerFailsSoonAfterEachStart() throws Exception {
         assumeVolumes("btrfs");
         List<String> fences = new ArrayList<>();
+        List<String> start =
+                NodeProcess.startCommand(NodeProcess.root(), directory.resolve("volume/data"), List.of(), List.of());
         try (Volume volume = new Volume(directory.resolve("volume"), "btrfs")) {
             for (int starts = 0; starts < 3; starts++) {
-                try (NodeProcess node = NodeProcess.start(directory.resolve("volume/data"))) {
+                try (NodeProcess node = NodeProcess.start(start, Map.of(), Optional.empty())) { // no log on the volume
                     fences.add(acquire(node, starts));
                     for (int lock = 0; lock < starts; lock++) {
                         assertEquals(fences.get(lock), acquire(node, lock));
