@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ final class OpsSocket implements Link.Handler {
     private final Link link;
     private Optional<IOException> failed = Optional.empty();
     private long nextId;
+    private long sentAgain;
 
     /** A frame on its way. */
     private static final class Pending {
@@ -68,8 +70,17 @@ final class OpsSocket implements Link.Handler {
         failed.ifPresent(frame.done::completeExceptionally);
         pending.put(nextId, frame);
         nextId += count;
-        link.send(ByteBuffer.wrap(MessageCodec.encode(new Message.Ops(level, ops, List.of()))));
+        send(ops);
         return frame.done;
+    }
+
+    private void send(List<Op> ops) {
+        link.send(ByteBuffer.wrap(MessageCodec.encode(new Message.Ops(level, ops, List.of()))));
+    }
+
+    /** How often an operation was answered with a lower level, and so sent again. */
+    synchronized long sentAgain() {
+        return sentAgain;
     }
 
     @Override
@@ -96,8 +107,12 @@ final class OpsSocket implements Link.Handler {
     }
 
     private void acknowledged(Message.Ack ack) {
-        if (!ack.rejections().isEmpty() || ack.level().compareTo(level) < 0) {
-            fail(new IOException("Not all " + level + ": " + ack.level() + " " + ack.rejections()));
+        if (!ack.rejections().isEmpty()) {
+            fail(new IOException("Refused: " + ack.rejections()));
+            return;
+        }
+        if (ack.level().compareTo(level) < 0) {
+            sendAgain(ack.runs());
             return;
         }
         for (Run run : ack.runs()) {
@@ -108,16 +123,34 @@ final class OpsSocket implements Link.Handler {
         }
     }
 
+    /** As a client does with what has not reached its level in time: where more is on its way than the nodes take in that. */
+    private synchronized void sendAgain(List<Run> runs) {
+        List<Op> ops = new ArrayList<>();
+        for (Run run : runs) {
+            for (long id = run.first(); id < run.first() + run.count(); id++) {
+                Map.Entry<Long, Pending> entry = frameOf(id);
+                ops.add(entry.getValue().ops.get((int) (id - entry.getKey())));
+            }
+        }
+        sentAgain += ops.size();
+        send(ops);
+    }
+
+    private Map.Entry<Long, Pending> frameOf(long id) {
+        Map.Entry<Long, Pending> entry = pending.floorEntry(id);
+        if (entry == null || entry.getKey() + entry.getValue().ops.size() <= id) {
+            throw new IllegalStateException("Acknowledged what was not sent, or twice: " + id);
+        }
+        return entry;
+    }
+
     /** Ticks off those of one frame; returns the first id behind it. */
     private long acknowledged(long id, long end) {
         Pending frame;
         long next;
         boolean whole;
         synchronized (this) {
-            Map.Entry<Long, Pending> entry = pending.floorEntry(id);
-            if (entry == null || entry.getKey() + entry.getValue().ops.size() <= id) {
-                throw new IllegalStateException("Acknowledged what was not sent, or twice: " + id);
-            }
+            Map.Entry<Long, Pending> entry = frameOf(id);
             frame = entry.getValue();
             next = Math.min(end, entry.getKey() + frame.ops.size());
             frame.missing -= next - id;

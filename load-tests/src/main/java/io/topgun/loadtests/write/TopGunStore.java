@@ -3,7 +3,6 @@ package io.topgun.loadtests.write;
 import io.topgun.loadtests.Cluster;
 import io.topgun.loadtests.Observation;
 import io.topgun.loadtests.ProcessUsage;
-import io.topgun.loadtests.net.Link;
 import io.topgun.loadtests.net.Sockets;
 import io.topgun.protocol.Level;
 import java.io.IOException;
@@ -21,7 +20,7 @@ final class TopGunStore implements Store {
     private final Cluster cluster;
     private final Sockets sockets;
     private final Expected expected = new Expected();
-    private final List<Link> links = new ArrayList<>();
+    private final List<OpsSocket> writers = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
 
     /** Starts nodes and opens so many sockets to them in turn, which at least {@value WriteLoad#CONNECTIONS} connections share evenly. */
@@ -30,7 +29,7 @@ final class TopGunStore implements Store {
         sockets = new Sockets("topgun-writers");
         for (int i = 0; i < socketCount; i++) {
             OpsSocket socket = OpsSocket.open(sockets, cluster.uris().get(i % nodes), "w" + i, level, expected);
-            links.add(socket.link());
+            writers.add(socket);
             for (int j = i; j < Math.max(socketCount, WriteLoad.CONNECTIONS); j += socketCount) {
                 Batches batches = new Batches("w" + j, j);
                 connections.add(ops -> socket.write(batches, ops));
@@ -50,7 +49,7 @@ final class TopGunStore implements Store {
 
     @Override
     public long wireBytes() {
-        return links.stream().mapToLong(Link::bytes).sum();
+        return writers.stream().mapToLong(socket -> socket.link().bytes()).sum();
     }
 
     @Override
@@ -59,8 +58,10 @@ final class TopGunStore implements Store {
         for (URI uri : cluster.uris()) {
             entries = prove(uri);
         }
+        long again = writers.stream().mapToLong(OpsSocket::sentAgain).sum();
         return "at each of " + cluster.uris().size() + " nodes " + entries
-                + " entries equal to the merge of all acknowledged writes, digests equal";
+                + " entries equal to the merge of all acknowledged writes, digests equal"
+                + (again == 0 ? "" : "; " + again + " operations were answered with a lower level and sent again");
     }
 
     /** A node's own replica may have the last of what two others have a moment later. */
@@ -82,7 +83,7 @@ final class TopGunStore implements Store {
 
     @Override
     public void close() throws IOException {
-        links.forEach(Link::close);
+        writers.forEach(socket -> socket.link().close());
         cluster.close();
         sockets.close();
     }
