@@ -123,7 +123,10 @@ final class OpsSocket implements Link.Handler {
         }
     }
 
-    /** As a client does with what has not reached its level in time: where more is on its way than the nodes take in that. */
+    /**
+     * What has not reached its level in time, as where more is on its way than the nodes take in that. At once, where a client backs
+     * off: a pause would lighten the load that is measured.
+     */
     private synchronized void sendAgain(List<Run> runs) {
         List<Op> ops = new ArrayList<>();
         for (Run run : runs) {
