@@ -484,11 +484,11 @@
                   </configuration>
                 </execution>
                 <execution>
-                  <!-- Its hundreds of warnings take half of the time; of these, tests get those that find one which cannot fail. -->
+                  <!-- Its hundreds of checks take more time than the compiler; tests get NullAway, and those that find one which cannot fail. -->
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>${errorprone} -XepDisableAllWarnings -Xep:MissingFail:WARN -Xep:AssertionFailureIgnored:WARN -Xep:UnusedVariable:WARN -Xep:UnusedMethod:WARN</arg>
+                      <arg>${errorprone} -XepDisableAllChecks -Xep:NullAway:ERROR -Xep:MissingFail -Xep:AssertionFailureIgnored -Xep:TryFailThrowable -Xep:DeadException -Xep:UnusedVariable -Xep:UnusedMethod -Xep:ReturnValueIgnored -Xep:SelfEquals -Xep:IdentityBinaryExpression -Xep:ComparisonOutOfRange -Xep:ArrayEquals -Xep:CollectionIncompatibleType</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>

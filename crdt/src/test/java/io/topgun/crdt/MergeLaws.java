@@ -35,7 +35,6 @@ final class MergeLaws {
     }
 
     /** Whether a state is the same instance where nothing was added to it. */
-    @SuppressWarnings("ReferenceEquality") // the law
     private static boolean isSame(Cell state, Cell merged) {
         return merged == state || !merged.equals(state);
     }

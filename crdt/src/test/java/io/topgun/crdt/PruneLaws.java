@@ -26,7 +26,6 @@ final class PruneLaws {
         return laws.broken;
     }
 
-    @SuppressWarnings("ReferenceEquality") // one of the laws
     private void check(Cell state, Cell delta, long frontierMs, long laterMs) {
         Optional<Cell> rest = prune.apply(state, frontierMs);
         law("idempotent", again(rest, frontierMs).equals(rest));

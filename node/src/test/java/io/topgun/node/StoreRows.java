@@ -23,7 +23,6 @@ record StoreRows(Map<String, List<Row>> families) {
     static final String DATABASE = "store/db";
 
     /** A key and its value. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Row(byte[] key, byte[] value) {}
 
     /** The rows of a store that nobody has open. */

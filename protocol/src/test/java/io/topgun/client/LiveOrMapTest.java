@@ -106,7 +106,6 @@ class LiveOrMapTest {
         assertEquals(List.of(), roles.entries().toList());
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // so it equals no other
     record Attachment(byte[] hash, @Nullable String note) {}
 
     @Test

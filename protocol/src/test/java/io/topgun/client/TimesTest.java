@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@SuppressWarnings("JavaUtilDate") // as applications have them
 class TimesTest {
     private static final ClientSettings SETTINGS = ClientSettings.of("http://a");
     private static final long MS = 1_700_000_000_123L;

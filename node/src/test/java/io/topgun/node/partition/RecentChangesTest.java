@@ -30,7 +30,6 @@ class RecentChangesTest {
     }
 
     /** In some tries, as a collection may come between two reads. */
-    @SuppressWarnings("ReferenceEquality") // what it is about
     private boolean isShared(int firstBytesMax, int secondBytesMax) {
         return IntStream.range(0, 10).anyMatch(i -> read(firstBytesMax) == read(secondBytesMax));
     }

@@ -39,7 +39,6 @@ final class Sides {
         Histories.event(side, step).ifPresent(event -> apply(side, event));
     }
 
-    @SuppressWarnings("ReferenceEquality")
     void apply(PartitionState side, Event event) {
         side.apply(event);
         if (side == source) {
