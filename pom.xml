@@ -70,7 +70,7 @@
     <test.seconds>600</test.seconds>
     <!-- JVMs side by side, for tests that wait most of the time. -->
     <test.forks.some>2</test.forks.some>
-    <test.forks.many>4</test.forks.many>
+    <test.forks.many>6</test.forks.many>
     <!-- Where a started node is found by the tests that run a real process. -->
     <topgun.root>${maven.multiModuleProjectDirectory}</topgun.root>
   </properties>
