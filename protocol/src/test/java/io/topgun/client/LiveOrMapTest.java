@@ -106,6 +106,7 @@ class LiveOrMapTest {
         assertEquals(List.of(), roles.entries().toList());
     }
 
+    /** With an array, so it equals no other. */
     record Attachment(byte[] hash, @Nullable String note) {}
 
     @Test
