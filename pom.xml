@@ -484,7 +484,8 @@
                   </configuration>
                 </execution>
                 <execution>
-                  <!-- Its hundreds of checks take more time than the compiler; tests get NullAway, and those that find one which cannot fail. -->
+                  <!-- Its hundreds of checks take more time than the compiler; tests get NullAway, and those that find one which cannot fail.
+                       NullAway is named again, as DisableAllChecks silently drops what stands in front of it. -->
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
