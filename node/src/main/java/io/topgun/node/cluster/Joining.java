@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -46,22 +47,31 @@ final class Joining {
 
     private record Listened() implements Command {}
 
+    private record RollCalled() implements Command {}
+
     private final ActorSystem<?> system;
+    private final Address own;
     private final List<String> told;
     private final Seeds seeds;
     private final Consumer<Set<String>> onAsked;
     private final long sinceNanos = System.nanoTime();
     private final Set<String> callers = new LinkedHashSet<>();
+    /** Until it is done this node begins no cluster: those that are only slow may be in one. */
+    private final CompletableFuture<Void> rollCall;
+
     private List<Address> asked = List.of();
     private boolean isListening;
 
     private Joining(
             ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed, Consumer<Set<String>> onAsked) {
         this.system = system;
+        this.own = Cluster.get(system).selfMember().address();
         this.told = told;
         this.seeds = seeds;
         this.isListening = mayBeMissed;
         this.onAsked = onAsked;
+        List<Address> order = order();
+        this.rollCall = RollCall.of(system, begins(order) ? order.subList(1, order.size()) : List.of());
     }
 
     /**
@@ -87,6 +97,7 @@ final class Joining {
             ActorRef<Islands.Sighting> calls = context.messageAdapter(Islands.Sighting.class, Called::new);
             system.eventStream().tell(new EventStream.Subscribe<>(Islands.Sighting.class, calls));
         }
+        context.pipeToSelf(rollCall, (done, failure) -> new RollCalled());
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Look(false), AGAIN);
             SOON.forEach(delay -> timers.startSingleTimer(delay, new Look(true), delay));
@@ -110,30 +121,40 @@ final class Joining {
                 isListening = false;
                 ask(false);
             }
+            case RollCalled done -> ask(false);
         }
         return Behaviors.same();
     }
 
     /** @param anew whether to ask the same nodes again, which Pekko does after {@code seed-node-timeout} only */
     private void ask(boolean anew) {
-        Address own = Cluster.get(system).selfMember().address();
+        List<Address> order = order();
+        if (isListening && order.equals(List.of(own))) {
+            return;
+        }
+        if (!rollCall.isDone() && order.size() > 1) {
+            order = order.stream().filter(node -> !node.equals(own)).toList();
+        }
+        // Whoever is to begin a cluster if nobody answers would have to wait for that from the start.
+        if (!order.equals(asked) || (anew && !begins(order))) {
+            asked = order;
+            Cluster.get(system).manager().tell(new JoinSeedNodes(order));
+            onAsked.accept(order.stream().map(Address::toString).collect(Collectors.toSet()));
+        }
+    }
+
+    private List<Address> order() {
         String self = Membership.hostPort(own);
         List<String> found = Stream.concat(
                         told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
                 .toList();
         int waits = (int) ((System.nanoTime() - sinceNanos) / PATIENCE.toNanos());
-        List<Address> order = seeds.order(self, found, waits).stream()
+        return seeds.order(self, found, waits).stream()
                 .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
                 .toList();
-        if (isListening && order.equals(List.of(own))) {
-            return;
-        }
-        // Whoever is to begin a cluster if nobody answers would have to wait for that from the start.
-        boolean begins = order.getFirst().equals(own);
-        if (!order.equals(asked) || (anew && !begins)) {
-            asked = order;
-            Cluster.get(system).manager().tell(new JoinSeedNodes(order));
-            onAsked.accept(order.stream().map(Address::toString).collect(Collectors.toSet()));
-        }
+    }
+
+    private boolean begins(List<Address> order) {
+        return order.getFirst().equals(own);
     }
 }

@@ -3,8 +3,11 @@ package io.topgun.node.cluster;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.MemberStatus;
@@ -16,18 +19,37 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JoiningTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /** So that Pekko does not ask again within that time. */
-    private static final String SETTINGS = "pekko.cluster.seed-node-timeout = 2 minutes";
+    /** So that Pekko neither asks again within that time, nor begins a cluster unless all have answered. */
+    private static final String NO_TIMEOUT = "2 minutes";
+    /** Well below the time for which a silent node is waited for. */
+    private static final Duration SOON = Duration.ofSeconds(15);
 
-    private final ActorSystem<Object> first = IslandsTest.system(1, 0, SETTINGS);
-    private final ActorSystem<Object> second = IslandsTest.system(2, 0, SETTINGS);
+    private final List<ActorSystem<Object>> systems = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
+    private Cluster start(String seedTimeout) {
+        systems.add(IslandsTest.system(systems.size() + 1, 0, "pekko.cluster.seed-node-timeout = " + seedTimeout));
+        return Cluster.get(systems.getLast());
+    }
+
+    /** Has the last that was started ask these seeds. */
+    private void ask(String... seeds) {
+        Joining.start(systems.getLast(), List.of(seeds), new Seeds(directory.resolve("members")), false, asked -> {});
+    }
+
+    private static String address(Cluster node) {
+        return Membership.hostPort(node.selfMember().address());
+    }
+
+    private static boolean is(MemberStatus status, Cluster node) {
+        return node.selfMember().status().equals(status);
+    }
+
     @AfterEach
     void stop() {
-        for (ActorSystem<Object> system : List.of(second, first)) {
+        for (ActorSystem<Object> system : systems.reversed()) {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();
         }
@@ -35,15 +57,32 @@ class JoiningTest {
 
     @Test
     void shouldFindAClusterThatBeganJustAfterItAsked() {
-        Cluster begun = Cluster.get(first);
-        String address = Membership.hostPort(begun.selfMember().address());
-        Joining.start(second, List.of(address), new Seeds(directory.resolve("members")), false, asked -> {});
-        Cluster asking = Cluster.get(second);
+        Cluster begun = start(NO_TIMEOUT);
+        Cluster asking = start(NO_TIMEOUT);
+        ask(address(begun));
         // Meanwhile it is told that there is none.
-        await().during(Duration.ofMillis(500))
-                .until(() -> asking.selfMember().status().equals(MemberStatus.removed()));
+        await().during(Duration.ofMillis(500)).until(() -> is(MemberStatus.removed(), asking));
         begun.manager().tell(Join.create(begun.selfMember().address()));
-        await().atMost(PATIENCE).until(() -> asking.selfMember().status().equals(MemberStatus.up()));
+        await().atMost(PATIENCE).until(() -> is(MemberStatus.up(), asking));
         assertEquals(MemberStatus.up(), begun.selfMember().status());
+    }
+
+    @Test
+    void shouldBeginAClusterWhenTheOtherSeedIsInNone() {
+        Cluster other = start(NO_TIMEOUT);
+        Cluster first = start(NO_TIMEOUT);
+        ask(address(first), address(other));
+        await().atMost(SOON).until(() -> is(MemberStatus.up(), first));
+    }
+
+    @Test
+    void shouldBeginNoClusterWhileASilentSeedTakesConnections() throws IOException {
+        Cluster first = start("100ms");
+        try (ServerSocket paused = new ServerSocket(0)) {
+            ask(address(first), "127.0.0.1:" + paused.getLocalPort());
+            // Pekko looks at its time limit once a second.
+            await().during(Duration.ofSeconds(2)).until(() -> is(MemberStatus.removed(), first));
+        }
+        await().atMost(SOON).until(() -> is(MemberStatus.up(), first));
     }
 }
