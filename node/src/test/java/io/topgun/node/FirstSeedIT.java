@@ -28,9 +28,9 @@ class FirstSeedIT {
 
     FirstSeedIT() throws IOException {}
 
-    private NodeProcess startBefore(String other) throws IOException {
-        String settings = "topgun.cluster { port = %d, seeds = [\"127.0.0.1:%1$d\", \"%s\"] }".formatted(port, other);
-        return NodeProcess.start(dir.resolve("first"), settings, "-Xmx256m");
+    private NodeProcess startBefore(String other, String settings) throws IOException {
+        String seeds = "topgun.cluster { port = %d, seeds = [\"127.0.0.1:%1$d\", \"%s\"] }\n".formatted(port, other);
+        return NodeProcess.start(dir.resolve("first"), seeds + settings, "-Xmx256m");
     }
 
     @Test
@@ -38,7 +38,7 @@ class FirstSeedIT {
         try (NodeProcess other = NodeProcess.start(dir.resolve("other"), "", "-Xmx256m")) {
             String address = other.joinAddress();
             other.halt(true);
-            try (NodeProcess first = startBefore(address)) {
+            try (NodeProcess first = startBefore(address, "")) {
                 await().atMost(PATIENCE).until(() -> first.output().contains("The store in"));
                 await().during(Duration.ofSeconds(10))
                         .atMost(PATIENCE)
@@ -53,9 +53,20 @@ class FirstSeedIT {
     @Test
     void shouldBeginAClusterWhenWhatListensAtTheOtherSeedNeverAnswers() throws Exception {
         try (ServerSocket mute = new ServerSocket(0);
-                NodeProcess first = startBefore("127.0.0.1:" + mute.getLocalPort())) {
+                NodeProcess first = startBefore("127.0.0.1:" + mute.getLocalPort(), "")) {
             await().atMost(PATIENCE).until(() -> first.output().contains(BEGINS));
             assertTrue(first.output().contains(mute.getLocalPort() + " takes connections but"), first::output);
+        }
+    }
+
+    /** As one that goes by a name: any later, it would begin together with the next seed. */
+    @Test
+    void shouldAddNothingToALongWaitForSeeds() throws Exception {
+        try (ServerSocket mute = new ServerSocket(0);
+                NodeProcess first =
+                        startBefore("127.0.0.1:" + mute.getLocalPort(), "pekko.cluster.seed-node-timeout = 25s")) {
+            await().atMost(PATIENCE).until(() -> first.output().contains(BEGINS));
+            assertFalse(first.output().contains("takes connections but"), first::output);
         }
     }
 }

@@ -36,6 +36,9 @@ final class Joining {
     /** Of several that begin because nobody answers, each must have been found by the next. Not the grace: nobody is served meanwhile. */
     private static final Duration PATIENCE = AGAIN.multipliedBy(3);
 
+    /** By when a first seed has begun though another one hangs: before {@link #PATIENCE} has the next do so. */
+    private static final Duration BEGUN = PATIENCE.minusSeconds(5);
+
     /** The neighbours of a node that was here call every 2 s; the rest is for machines that are busy. */
     static final Duration LISTEN = Duration.ofSeconds(5);
 
@@ -47,31 +50,26 @@ final class Joining {
 
     private record Listened() implements Command {}
 
-    private record RollCalled() implements Command {}
+    private record Heard() implements Command {}
 
     private final ActorSystem<?> system;
-    private final Address own;
     private final List<String> told;
     private final Seeds seeds;
     private final Consumer<Set<String>> onAsked;
     private final long sinceNanos = System.nanoTime();
     private final Set<String> callers = new LinkedHashSet<>();
-    /** Until it is done this node begins no cluster: those that are only slow may be in one. */
-    private final CompletableFuture<Void> rollCall;
-
+    private final CompletableFuture<Boolean> heard = new CompletableFuture<>();
     private List<Address> asked = List.of();
+    private boolean hasCalled;
     private boolean isListening;
 
     private Joining(
             ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed, Consumer<Set<String>> onAsked) {
         this.system = system;
-        this.own = Cluster.get(system).selfMember().address();
         this.told = told;
         this.seeds = seeds;
         this.isListening = mayBeMissed;
         this.onAsked = onAsked;
-        List<Address> order = order();
-        this.rollCall = RollCall.of(system, begins(order) ? order.subList(1, order.size()) : List.of());
     }
 
     /**
@@ -97,7 +95,7 @@ final class Joining {
             ActorRef<Islands.Sighting> calls = context.messageAdapter(Islands.Sighting.class, Called::new);
             system.eventStream().tell(new EventStream.Subscribe<>(Islands.Sighting.class, calls));
         }
-        context.pipeToSelf(rollCall, (done, failure) -> new RollCalled());
+        context.pipeToSelf(heard, (done, failure) -> new Heard());
         return Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Look(false), AGAIN);
             SOON.forEach(delay -> timers.startSingleTimer(delay, new Look(true), delay));
@@ -121,40 +119,47 @@ final class Joining {
                 isListening = false;
                 ask(false);
             }
-            case RollCalled done -> ask(false);
+            case Heard done -> ask(false);
         }
         return Behaviors.same();
     }
 
     /** @param anew whether to ask the same nodes again, which Pekko does after {@code seed-node-timeout} only */
     private void ask(boolean anew) {
-        List<Address> order = order();
+        Address own = Cluster.get(system).selfMember().address();
+        String self = Membership.hostPort(own);
+        List<String> found = Stream.concat(
+                        told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
+                .toList();
+        Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
+        int waits = (int) waited.dividedBy(PATIENCE);
+        List<Address> order = seeds.order(self, found, waits).stream()
+                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
+                .toList();
         if (isListening && order.equals(List.of(own))) {
             return;
         }
-        if (!rollCall.isDone() && order.size() > 1) {
-            order = order.stream().filter(node -> !node.equals(own)).toList();
+        List<Address> others = order.subList(1, order.size());
+        if (order.getFirst().equals(own) && !others.isEmpty() && !mayBeginWithout(others, waited)) {
+            order = others;
         }
         // Whoever is to begin a cluster if nobody answers would have to wait for that from the start.
-        if (!order.equals(asked) || (anew && !begins(order))) {
+        boolean begins = order.getFirst().equals(own);
+        if (!order.equals(asked) || (anew && !begins)) {
             asked = order;
             Cluster.get(system).manager().tell(new JoinSeedNodes(order));
             onAsked.accept(order.stream().map(Address::toString).collect(Collectors.toSet()));
         }
     }
 
-    private List<Address> order() {
-        String self = Membership.hostPort(own);
-        List<String> found = Stream.concat(
-                        told.stream().flatMap(seed -> SeedNames.addresses(seed, self)), callers.stream())
-                .toList();
-        int waits = (int) ((System.nanoTime() - sinceNanos) / PATIENCE.toNanos());
-        return seeds.order(self, found, waits).stream()
-                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
-                .toList();
-    }
-
-    private boolean begins(List<Address> order) {
-        return order.getFirst().equals(own);
+    /** Not while one of them runs and has not answered yet, as it may be in a cluster. They are called once, as soon as it matters. */
+    private boolean mayBeginWithout(List<Address> others, Duration waited) {
+        Duration left =
+                BEGUN.minus(waited).minus(system.settings().config().getDuration("pekko.cluster.seed-node-timeout"));
+        if (!hasCalled && left.isPositive()) {
+            hasCalled = true;
+            SlowSeeds.whenHeard(system, others, left).whenComplete((done, failure) -> heard.complete(true));
+        }
+        return !hasCalled || heard.isDone();
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JoiningTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /** So that Pekko neither asks again within that time, nor begins a cluster unless all have answered. */
+    /** So that Pekko does not ask again within that time. */
     private static final String NO_TIMEOUT = "2 minutes";
     /** Well below the time for which a silent node is waited for. */
     private static final Duration SOON = Duration.ofSeconds(15);
@@ -67,12 +67,18 @@ class JoiningTest {
         assertEquals(MemberStatus.up(), begun.selfMember().status());
     }
 
+    /** Each of the two has a second spelling here, at which it takes connections and does not answer. */
     @Test
     void shouldBeginAClusterWhenTheOtherSeedIsInNone() {
         Cluster other = start(NO_TIMEOUT);
-        Cluster first = start(NO_TIMEOUT);
-        ask(address(first), address(other));
+        Cluster first = start("100ms");
+        ask(address(first), mapped(first), address(other), mapped(other));
         await().atMost(SOON).until(() -> is(MemberStatus.up(), first));
+    }
+
+    /** As RFC 4291 writes an address of IPv4 in IPv6. */
+    private static String mapped(Cluster node) {
+        return "[::ffff:" + address(node).replace(":", "]:");
     }
 
     @Test
