@@ -36,7 +36,7 @@ final class Joining {
     /** Of several that begin because nobody answers, each must have been found by the next. Not the grace: nobody is served meanwhile. */
     private static final Duration PATIENCE = AGAIN.multipliedBy(3);
 
-    /** By when a first seed has begun though another one hangs: before {@link #PATIENCE} has the next do so. */
+    /** By when a first seed has begun though another one hangs: before {@link #PATIENCE} has one do so that started with it. */
     private static final Duration BEGUN = PATIENCE.minusSeconds(5);
 
     /** The neighbours of a node that was here call every 2 s; the rest is for machines that are busy. */

@@ -3,6 +3,7 @@ package io.topgun.node.cluster;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -52,11 +53,12 @@ final class SlowSeeds {
         try {
             // Counted, not timed: while this node is paused itself, the others have had no chance.
             for (int calls = 0; calls < Math.ceilDiv(limit.toMillis(), CALL_MS); calls++) {
+                long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CALL_MS);
                 if (answer.getCount() == 0 || !isThere(socket, calls > 0)) {
                     return;
                 }
                 guardian.resolveOne(limit).thenRun(answer::countDown);
-                if (answer.await(CALL_MS, TimeUnit.MILLISECONDS)) {
+                if (answer.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     return;
                 }
             }
@@ -75,7 +77,7 @@ final class SlowSeeds {
 
     /** @param wasThere whether it took a connection before: then only a refusal says that it is gone, not a lost packet */
     private static boolean isThere(InetSocketAddress address, boolean wasThere) {
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(address, CALL_MS);
             return true;
         } catch (IOException e) {
