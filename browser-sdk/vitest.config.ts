@@ -15,6 +15,7 @@ const config: ViteUserConfig = defineConfig({
         test: {
           name: 'unit',
           include: ['{src,page/src,test/fuzz}/**/*.test.ts'],
+          pool: 'threads', // a process for each file takes a twelfth more of the processor
           testTimeout: 60_000,
         },
       },
