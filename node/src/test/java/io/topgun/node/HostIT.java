@@ -24,6 +24,7 @@ class HostIT {
     Path dir;
 
     @Test
+    @Tag("slow")
     void shouldGetReadyAndEndWhenNobodyReadsItsLog() throws Exception {
         String withFullPipe = "mkfifo log && exec 2<>log; timeout 1 yes >&2; exec \"$@\" start --port 0 --data data";
         try (NodeProcess node = inShell(withFullPipe)) {

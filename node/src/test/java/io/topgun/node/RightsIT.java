@@ -209,6 +209,7 @@ class RightsIT {
 
     /** Or a rolling restart with a wrong address would go on until no node lets anybody in. */
     @Test
+    @Tag("slow")
     void shouldNotBeReadyBeforeItHasTheKeys() throws Exception {
         isProviderAway = true;
         try (NodeProcess node = start()) {
