@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { haltElapsed } from '../test/support/elapsed.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
+import { sampled } from '../test/support/sampled.ts';
 import { changeFor, isOverruled } from '../test/support/selecting.ts';
 import { type Cell, merge, viewOf } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
@@ -215,7 +216,7 @@ describe('selections of a map', () => {
       },
     );
     haltElapsed();
-    fc.assert(law, { numRuns: 1_000 });
+    fc.assert(law, { numRuns: sampled(1_000) });
   });
 
   it('are what a filter finds once all has come, without a wait, where they are told what is overruled', () => {
@@ -230,6 +231,6 @@ describe('selections of a map', () => {
       }
     });
     haltElapsed();
-    fc.assert(law, { numRuns: 1_000 });
+    fc.assert(law, { numRuns: sampled(1_000) });
   });
 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { GridSlice } from '../test/support/grid-slice.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
 import { digestsOf } from '../test/support/plain-digests.ts';
+import { sampled } from '../test/support/sampled.ts';
 import { type Cell, merge } from './cell.ts';
 import { HybridClock } from './clock.ts';
 import { deleteDelta, setDelta, updateDelta } from './delta.ts';
@@ -193,10 +194,10 @@ const NARROW: RepairPlan = { ...SMALL, digestWidth: 1, keyWidth: 1 };
 describe('a repair', () => {
   it(
     'ends with what the server has, whatever changes meanwhile',
-    () => endsEqual(SMALL, 300),
+    () => endsEqual(SMALL, sampled(300)),
     60_000,
   );
-  it('ends so even if cut digests collide', () => endsEqual(NARROW, 300), 60_000);
+  it('ends so even if cut digests collide', () => endsEqual(NARROW, sampled(300)), 60_000);
   it('is done at once when nothing changes', () => isDoneAtOnce(SMALL, 200), 60_000);
 });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { GridReplica, GridSession, type Step } from '../test/support/grid-session.ts';
 import { mulberry32 } from '../test/support/mulberry32.ts';
 import { digestsOf } from '../test/support/plain-digests.ts';
+import { sampled } from '../test/support/sampled.ts';
 import type { Cell } from './cell.ts';
 import { HybridClock } from './clock.ts';
 import { deleteDelta, setDelta, updateDelta } from './delta.ts';
@@ -244,12 +245,12 @@ const NARROW: RepairPlan = { ...SMALL, digestWidth: 1, keyWidth: 1 };
 describe('a client of several stores', () => {
   it(
     'ends with what the last one has, and states no position that it has not',
-    () => endsAsItsSource(SMALL, 1_000),
+    () => endsAsItsSource(SMALL, sampled(1_000)),
     60_000,
   );
   it('does so if it is told late of what was forgotten by then, and the connection breaks behind that', () =>
     new World({ replicas: 3, keys: 7, events: 26, seed: 1_309_495_431 }, SMALL).run(26));
   it('does so if what has overruled a live change is forgotten during a repair', () =>
     new World({ replicas: 2, keys: 7, events: 36, seed: -643_247_683 }, SMALL).run(36));
-  it('does so even if cut digests collide', () => endsAsItsSource(NARROW, 500), 120_000);
+  it('does so even if cut digests collide', () => endsAsItsSource(NARROW, sampled(500)), 120_000);
 });

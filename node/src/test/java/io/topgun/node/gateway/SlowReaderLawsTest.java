@@ -6,6 +6,7 @@ import static io.topgun.node.gateway.Changes.pruned;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.node.Sampled;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
 import io.topgun.node.partition.Cursor;
@@ -33,9 +34,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import org.junit.jupiter.api.Test;
 
 /** A reader of any speed that follows the positions of docs/PROTOCOL.md, section 4, misses no change. */
+@AddLifecycleHook(Sampled.class)
 class SlowReaderLawsTest {
     /** Partitions that change; the other ones are empty and answer at once. */
     private static final int PARTITIONS = 3;

@@ -4,6 +4,7 @@ import static io.topgun.node.gateway.Changes.change;
 import static io.topgun.node.gateway.Changes.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.topgun.node.Sampled;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.hub.SharedDelta;
 import io.topgun.node.hub.SharedFrame;
@@ -26,8 +27,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Wherever its partitions are read from meanwhile, a client that follows the protocol ends with what the last source has. */
+@AddLifecycleHook(Sampled.class)
 class SourceSwitchLawsTest {
     /** Partitions that change and switch; the other ones are empty and answer at once. */
     private static final int PARTITIONS = 2;

@@ -4,6 +4,7 @@ import static io.topgun.node.partition.Histories.removed;
 import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.topgun.node.Sampled;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.partition.SimulatedReplicas.Machine;
 import java.util.HashMap;
@@ -14,8 +15,10 @@ import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** What nobody has removed stays, while replicas forget removals, and are stopped or halted for long, also for longer than the retention. */
+@AddLifecycleHook(Sampled.class)
 class AbsenceLawsTest {
     private static final long RETENTION_MS = 250;
     private static final long STEP_MS = 10;

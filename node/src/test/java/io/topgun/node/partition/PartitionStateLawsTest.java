@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.topgun.node.Sampled;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Laws of a partition's state: whatever happened, those who read, replay or compare agree with it. */
+@AddLifecycleHook(Sampled.class)
 class PartitionStateLawsTest {
     private static final Set<String> MAPS = PartitionLaws.MAPS;
     private static final PartitionLaws LAWS = new PartitionLaws(new PartitionRules());

@@ -11,6 +11,7 @@ import io.topgun.crdt.Life;
 import io.topgun.crdt.OrCell;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
+import io.topgun.node.Sampled;
 import io.topgun.protocol.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,11 +27,13 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Laws of repair: whatever two replicas hold, whatever is lost or changes meanwhile, the position it ends with is true. */
+@AddLifecycleHook(Sampled.class)
 class RepairLawsTest {
     private static final int ENOUGH = 1 << 18;
     private static final int NEVER = Integer.MAX_VALUE;

@@ -3,6 +3,7 @@ package io.topgun.node.partition;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.node.Sampled;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Level;
@@ -20,8 +21,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Laws of three replicas of a partition, whatever is lost, duplicated, delayed, reordered, cut off, restarted, wiped or put back between them. */
+@AddLifecycleHook(Sampled.class)
 class ReplicationLawsTest {
     private static final int COUNT = 3;
 

@@ -4,6 +4,7 @@ import static io.topgun.node.partition.Histories.removed;
 import static io.topgun.node.partition.Histories.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.topgun.node.Sampled;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.partition.SimulatedReplicas.Machine;
 import java.util.ArrayList;
@@ -16,8 +17,10 @@ import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** What nobody has removed stays, while replicas forget removals, are cut off for any time, and are away for less than the retention. */
+@AddLifecycleHook(Sampled.class)
 class RetentionLawsTest {
     private static final int COUNT = 4;
     private static final long RETENTION_MS = 250;

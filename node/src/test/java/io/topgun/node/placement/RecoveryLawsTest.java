@@ -3,6 +3,7 @@ package io.topgun.node.placement;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.topgun.node.Sampled;
 import java.util.List;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -10,11 +11,13 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition goes on from those who had it last, whoever decides. Of five nodes, and a spare that has the lowest address. */
+@AddLifecycleHook(Sampled.class)
 class RecoveryLawsTest {
     private static final int SPARE = 0;
     private static final List<Integer> MEMBERS = List.of(1, 2, 3, 4, 5);
