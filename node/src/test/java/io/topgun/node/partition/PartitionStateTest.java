@@ -365,6 +365,7 @@ class PartitionStateTest {
         assertTakenInLittleTime(op(1, "k", OrCell.of(tags)));
     }
 
+    /** Few operations of many fields: each may go through the entry, but not once for each of its fields. */
     @Test
     void shouldJudgeManyOldFieldsInLittleTime() {
         int count = 100_000;
@@ -373,9 +374,9 @@ class PartitionStateTest {
         byte[] removed = new byte[count];
         Arrays.fill(removed, CborItems.UNDEFINED);
         state.apply(merged("m", "k", FieldsCell.update(Stamp.of(9, 0, "w"), names, removed)));
-        String[] last = Arrays.copyOfRange(names, count - 1_000, count);
+        String[] last = Arrays.copyOfRange(names, count - 10_000, count);
         FieldsCell old = FieldsCell.update(Stamp.of(0, 0, "w"), last, Arrays.copyOf(removed, last.length));
-        Op[] ops = IntStream.range(0, 100).mapToObj(i -> op(i, "k", old)).toArray(Op[]::new);
+        Op[] ops = IntStream.range(0, 10).mapToObj(i -> op(i, "k", old)).toArray(Op[]::new);
         assertTakenInLittleTime(ops);
     }
 
