@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { action, CountingBench, type Ends } from '../test/support/counting-bench.ts';
-import { sampled } from '../test/support/sampled.ts';
 import type { HybridClock } from './clock.ts';
 import { counterCell } from './counter-cell.ts';
 import { isSent, type PendingOp } from './outbox.ts';
@@ -43,7 +42,7 @@ async function countsOnce(ends: Ends, numRuns: number): Promise<void> {
 
 describe('what is added to a counter', () => {
   it('counts once, whatever is lost, refused, repeated, reloaded or stamped again', async () => {
-    await countsOnce({ Sender }, sampled(1_000));
+    await countsOnce({ Sender }, 1_000);
   }, 60_000);
 });
 
