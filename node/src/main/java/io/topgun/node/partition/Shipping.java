@@ -118,7 +118,8 @@ final class Shipping {
                     ? written(follow, state, own, move)
                     : Optional.of(refusal(from, state, own));
         }
-        if (!state.isGood(from.cursor())) {
+        // A log that was cleared has no good position before its first change, and would be compared with without end.
+        if (!state.isGood(from.cursor()) && !state.isBlank()) {
             return Optional.of(refusal(from, state, own));
         }
         Changes changes = state.changesSince(from.seq(), laps.bytesMax(follow, state.seq()));

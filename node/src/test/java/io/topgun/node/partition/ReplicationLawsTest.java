@@ -23,7 +23,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
-/** Laws of three replicas of a partition, whatever is lost, duplicated, delayed, reordered, cut off, restarted, wiped or put back between them. */
+/** Laws of three replicas of a partition, whatever is lost, duplicated, delayed, reordered, cut off, restarted, wiped, cleared or put back between them. */
 @AddLifecycleHook(Sampled.class)
 class ReplicationLawsTest {
     private static final int COUNT = 3;
@@ -53,6 +53,8 @@ class ReplicationLawsTest {
         record HandOver(int machine) implements Fate {}
 
         record Wipe(int machine) implements Fate {}
+
+        record Clear(int machine) implements Fate {}
 
         /** A snapshot of its disk is taken; the second time in a run that one is put back. */
         record Snapshot(int machine) implements Fate {}
@@ -85,6 +87,7 @@ class ReplicationLawsTest {
                 Tuple.of(2, machines.map(Fate.HandOver::new)),
                 Tuple.of(5, machines.map(Fate.Start::new)),
                 Tuple.of(2, machines.map(Fate.Snapshot::new)),
+                Tuple.of(1, machines.map(Fate.Clear::new)),
                 Tuple.of(1, machines.map(Fate.Wipe::new)));
         return each.list().ofMinSize(20).ofMaxSize(200);
     }
@@ -112,7 +115,8 @@ class ReplicationLawsTest {
                 case Fate.Crash crash -> machine(crash.machine()).stop();
                 case Fate.Fail fail -> machine(fail.machine()).fail();
                 case Fate.Start start -> start(machine(start.machine()));
-                case Fate.Wipe wipe -> wipe(machine(wipe.machine()));
+                case Fate.Wipe wipe -> lose(machine(wipe.machine())::wipe);
+                case Fate.Clear clear -> lose(machine(clear.machine())::clear);
                 case Fate.Snapshot snapshot -> snapshot(machine(snapshot.machine()));
                 case Fate.HandOver handOver -> handOver(machine(handOver.machine()));
             }
@@ -167,17 +171,17 @@ class ReplicationLawsTest {
         }
 
         /** One disk at most is lost, so that what two have is never lost. */
-        private void wipe(SimulatedReplicas.Machine machine) {
+        private void lose(Runnable loss) {
             if (wiped++ == 0) {
-                machine.wipe();
+                loss.run();
             }
         }
 
         private void snapshot(SimulatedReplicas.Machine machine) {
             if (putBack.isEmpty()) {
                 putBack = Optional.of(machine.snapshot());
-            } else if (wiped++ == 0) {
-                putBack.get().run();
+            } else {
+                lose(putBack.get());
             }
         }
 
@@ -213,7 +217,7 @@ class ReplicationLawsTest {
                             .filter(position -> wiped == 0 || source.goesOnFrom(position))
                             .ifPresent(position -> {
                                 assertTrue(position.seq() <= source.state.seq(), "ahead of the log");
-                                source.written.stream()
+                                source.journal.written().stream()
                                         .filter(one -> one.seq() <= position.seq())
                                         .forEach(one -> assertTrue(
                                                 reader.has(one.entry()),
@@ -238,8 +242,8 @@ class ReplicationLawsTest {
         run.stopWhoWaitForEachOther();
         run.stopWhoHasHandedOver();
         run.replicas.machines.forEach(Run::start);
-        List<SimulatedReplicas.Written> written = new ArrayList<>();
-        run.replicas.machines.forEach(machine -> written.addAll(machine.written));
+        List<SimulatedJournal.Written> written = new ArrayList<>();
+        run.replicas.machines.forEach(machine -> written.addAll(machine.journal.written()));
         run.replicas.settle();
         run.assertPositionsAreTrue();
         for (SimulatedReplicas.Machine machine : run.replicas.machines) {

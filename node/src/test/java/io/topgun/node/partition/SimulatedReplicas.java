@@ -39,9 +39,6 @@ final class SimulatedReplicas {
     long shippedBytes;
     long comparedMessages;
 
-    /** What was written through one store, by the number of its change. */
-    record Written(long seq, Entry entry) {}
-
     SimulatedReplicas(int count) {
         IntStream.range(0, count).forEach(index -> machines.add(new Machine(index)));
     }
@@ -49,8 +46,7 @@ final class SimulatedReplicas {
     /** A node: what its disk keeps, and the replica that runs on it, if one does. */
     final class Machine {
         final int index;
-        final List<Written> written = new ArrayList<>();
-        private List<Event> journal = new ArrayList<>();
+        SimulatedJournal journal;
         long storeId;
         private long incarnation;
         private Incarnations incarnations = Incarnations.UNKNOWN;
@@ -65,6 +61,10 @@ final class SimulatedReplicas {
         /** From its next start on. */
         Duration retention = Duration.ofMillis(250);
 
+        Level journaled = Level.PERSISTED;
+        /** By its clients. */
+        Level wanted = Level.REPLICATED;
+
         Machine(int index) {
             this.index = index;
             format();
@@ -74,9 +74,12 @@ final class SimulatedReplicas {
         private void format() {
             storeId = ++stores;
             incarnation = 0;
-            state = Histories.state();
-            journal = new ArrayList<>();
-            written.clear();
+            beginBehind(0);
+        }
+
+        private void beginBehind(long clearedSeq) {
+            journal = SimulatedJournal.behind(clearedSeq);
+            state = journal.replay();
         }
 
         private NodeInfo info(ReplicaState own) {
@@ -103,12 +106,8 @@ final class SimulatedReplicas {
         void start() {
             uid = ++uids;
             incarnation++;
-            state = Histories.state();
-            for (Event event : journal) {
-                EventSerializer serializer = new EventSerializer();
-                state.apply((Event) serializer.fromBinary(serializer.toBinary(event), serializer.manifest(event)));
-            }
-            incarnations = incarnations.begin(incarnation, partition -> journal.size());
+            state = journal.replay();
+            incarnations = incarnations.begin(incarnation, partition -> journal.seq());
             info = info(ReplicaState.ABSENT);
             Replicator started = new Replicator(
                     0,
@@ -179,16 +178,22 @@ final class SimulatedReplicas {
             format();
         }
 
+        /** Its store gives back the partition's room, and stays the same store. */
+        void clear() {
+            stop();
+            lost.add(state);
+            beginBehind(journal.seq());
+        }
+
         /** What stops it, and starts it on its disk as that is now. */
         Runnable snapshot() {
-            List<Event> events = List.copyOf(journal);
+            SimulatedJournal taken = journal.copy();
             Incarnations noted = incarnations;
             return () -> {
                 stop();
                 lost.add(state);
-                journal = new ArrayList<>(events);
+                journal = taken.copy();
                 incarnations = noted;
-                written.removeIf(one -> one.seq() > events.size());
                 start();
             };
         }
@@ -214,7 +219,7 @@ final class SimulatedReplicas {
                     incarnations,
                     new GivenDirectory(() -> SimulatedReplicas.this.view(this)),
                     network.peersOf(this),
-                    Level.PERSISTED,
+                    journaled,
                     new InHand(),
                     new Selections(),
                     change -> {});
@@ -222,14 +227,8 @@ final class SimulatedReplicas {
 
         /** Takes a client's operations; what they come to is told as soon as it is known. */
         void write(List<Op> ops, Consumer<Level> whenDone) {
-            long before = state.seq();
-            for (Event event : turn(ops)) {
-                long seq = ++before;
-                if (event instanceof Event.Merged merged) {
-                    merged.entries().forEach(entry -> written.add(new Written(seq, entry)));
-                }
-            }
-            Submission submission = new Submission(1, Level.REPLICATED, all -> whenDone.accept(all.level()));
+            turn(ops);
+            Submission submission = new Submission(1, wanted, all -> whenDone.accept(all.level()));
             replicator.orElseThrow().complete(submission, Verdict.TAKEN);
         }
 
@@ -243,7 +242,7 @@ final class SimulatedReplicas {
 
         private void persist(List<Event> events) {
             for (Event event : events) {
-                journal.add(event);
+                journal.events().add(event);
                 state.apply(event);
             }
             wallMs = Math.max(wallMs, state.newestMs());
