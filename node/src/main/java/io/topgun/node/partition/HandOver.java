@@ -6,6 +6,8 @@ import io.topgun.node.cluster.ReplicaState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -92,29 +94,38 @@ final class HandOver {
     }
 
     /**
-     * What to note at the end: that nobody has to read what is left here, if an heir has everything. Of a node that leaves, whose disk may be
-     * deleted next, if all have; one that stays would be given the partition again and again while an heir does not answer.
+     * Ends it, and gives what to note: that nobody has to read what is left here, if an heir has everything. Of a node that leaves, whose disk may be
+     * deleted next, if all have; one that stays would be given the partition again and again while an heir does not answer, and is
+     * {@linkplain LocalReplicas#takeSoleHeirs told} on whom it can count.
      */
-    List<Event> lastNote(PartitionState state) {
+    List<Event> end(PartitionState state) {
         NodeInfo own = ports.directory().view().own();
         long storeId = own.storeId();
         boolean isNoted = state.isBlank() || state.handedOverIn() == storeId;
+        Set<NodeId> having =
+                heirs().stream().filter(heir -> hasAll(heir, state)).collect(Collectors.toSet());
+        List<NodeInfo> lacking = lacking(state);
         boolean isDispensable = !isNoted
                 && wasLive
                 && ports.storeFault().get().isEmpty()
-                && heirs().stream().anyMatch(heir -> hasAll(heir, state))
-                && (!own.isLeaving() || haveAllWhoStay(state));
-        return isDispensable
-                ? Stream.concat(notes.last(state).stream(), Stream.of(new Event.HandedOver(storeId)))
-                        .toList()
-                : List.of();
+                && !having.isEmpty()
+                && (!own.isLeaving() || lacking.stream().allMatch(NodeInfo::isLeaving));
+        if (!isDispensable) {
+            return List.of();
+        }
+        if (!lacking.isEmpty()) {
+            ports.replicas().noteSoleHeirs(partition, having);
+        }
+        return Stream.concat(notes.last(state).stream(), Stream.of(new Event.HandedOver(storeId)))
+                .toList();
     }
 
-    /** One that is silent is no heir and not waited for, but the others may be one disk alone. */
-    private boolean haveAllWhoStay(PartitionState state) {
+    /** The live ones that have not told that they have all. One that is silent is no heir and not waited for, but the others may be one disk alone. */
+    private List<NodeInfo> lacking(PartitionState state) {
         return ports.directory().view().nodes().stream()
-                .filter(node -> !node.isLeaving() && node.replicas().of(partition) == ReplicaState.LIVE)
-                .allMatch(node -> hasAll(node.id(), state));
+                .filter(node -> !node.id().equals(self()) && node.replicas().of(partition) == ReplicaState.LIVE)
+                .filter(node -> !hasAll(node.id(), state))
+                .toList();
     }
 
     private boolean hasAll(NodeId heir, PartitionState state) {

@@ -2,9 +2,11 @@ package io.topgun.node.partition;
 
 import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.ClusterView;
+import io.topgun.node.cluster.NodeId;
 import io.topgun.protocol.ErrorCode;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,7 @@ public final class LocalReplicas {
     private final AtomicInteger live = new AtomicInteger();
     private final CompletableFuture<Void> allLive = new CompletableFuture<>();
     private final AtomicReferenceArray<Told> told = new AtomicReferenceArray<>(Partitions.COUNT);
+    private final AtomicReferenceArray<Set<NodeId>> soleHeirs = new AtomicReferenceArray<>(Partitions.COUNT);
     /** What the operations of other nodes take of the heap that are not answered. */
     private final AtomicLong submittedBytes = new AtomicLong();
 
@@ -67,6 +70,16 @@ public final class LocalReplicas {
     void unregister(int partition, Live replica) {
         byPartition.compareAndSet(partition, replica, null);
         notLive(partition, replica);
+    }
+
+    /** A replica ends as handed over, though of its live siblings only these have told that they have all. */
+    void noteSoleHeirs(int partition, Set<NodeId> heirs) {
+        soleHeirs.set(partition, heirs);
+    }
+
+    /** Those, once; none where all had told so. */
+    public Set<NodeId> takeSoleHeirs(int partition) {
+        return Objects.requireNonNullElse(soleHeirs.getAndSet(partition, null), Set.of());
     }
 
     private void tell(int partition) {

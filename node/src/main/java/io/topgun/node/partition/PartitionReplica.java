@@ -327,7 +327,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
     }
 
     private Effect<Event, PartitionState> end(PartitionState state) {
-        List<Event> note = replicator.handOver().lastNote(state);
+        List<Event> note = replicator.handOver().end(state);
         return note.isEmpty() ? Effect().stop() : persist(note, applied -> {}).thenStop();
     }
 

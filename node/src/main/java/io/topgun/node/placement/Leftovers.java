@@ -7,10 +7,12 @@ import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -27,14 +29,19 @@ final class Leftovers {
 
     private final int replicationFactor;
     private final long keepMs;
+    private final IntFunction<Set<NodeId>> soleHeirs;
     /** Since when others have had a partition that a replica here has left. */
     private final Map<Integer, Long> sinceMs = new HashMap<>();
     /** Of such a partition those who had it then, or have been live beside them since; none once that chain is broken. */
     private final Map<Integer, Set<NodeId>> heirs = new HashMap<>();
+    /** Those that a live sibling may not have had all of: who becomes live may have copied that one, and is no heir. */
+    private final Set<Integer> lacked = new HashSet<>();
     /** How many replicas of a partition run here, or are about to. */
     private final int[] running = new int[Partitions.COUNT];
 
-    Leftovers(int replicationFactor, Duration keep) {
+    /** @param soleHeirs those who have all of a replica that has just ended; none if that is every live sibling */
+    Leftovers(int replicationFactor, Duration keep, IntFunction<Set<NodeId>> soleHeirs) {
+        this.soleHeirs = soleHeirs;
         this.replicationFactor = replicationFactor;
         this.keepMs = keep.toMillis();
     }
@@ -48,14 +55,22 @@ final class Leftovers {
     private void forget(int partition) {
         sinceMs.remove(partition);
         heirs.remove(partition);
+        lacked.remove(partition);
     }
 
     /** A replica has ended. */
     synchronized void ended(int partition, ClusterView view) {
-        if (--running[partition] == 0) {
-            sinceMs.put(partition, NEVER);
+        Set<NodeId> sole = soleHeirs.apply(partition);
+        if (--running[partition] > 0) {
+            return;
+        }
+        sinceMs.put(partition, NEVER);
+        if (sole.isEmpty()) {
             heirs.put(
                     partition, view.heirs(partition).stream().map(NodeInfo::id).collect(Collectors.toSet()));
+        } else {
+            heirs.put(partition, sole);
+            lacked.add(partition);
         }
     }
 
@@ -88,11 +103,12 @@ final class Leftovers {
     }
 
     /** One that is silent stays an heir, as that may pass; but who is live beside it need not have read from it. */
-    private static Set<NodeId> heirs(int partition, ClusterView view, Set<NodeId> before) {
+    private Set<NodeId> heirs(int partition, ClusterView view, Set<NodeId> before) {
         List<NodeInfo> live = view.nodes().stream()
                 .filter(node -> node.replicas().of(partition) == ReplicaState.LIVE)
                 .toList();
-        boolean isPassedOn = live.stream().anyMatch(node -> node.isReachable() && before.contains(node.id()));
+        boolean isPassedOn = !lacked.contains(partition)
+                && live.stream().anyMatch(node -> node.isReachable() && before.contains(node.id()));
         return live.stream()
                 .map(NodeInfo::id)
                 .filter(id -> isPassedOn || before.contains(id))

@@ -84,7 +84,7 @@ public final class SlotKeeper extends AbstractBehavior<SlotKeeper.Command> {
             DistributedDirectory directory,
             Vacancies vacancies) {
         ports.directory().listen(ports.replicas()::siblingsChanged);
-        Leftovers leftovers = new Leftovers(settings.replicas(), settings.keepMoved());
+        Leftovers leftovers = new Leftovers(settings.replicas(), settings.keepMoved(), ports.replicas()::takeSoleHeirs);
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, EVERY);
             timers.startTimerWithFixedDelay(new CheckRegistrations(), REGISTRATIONS_EVERY);

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,11 @@ class HandOverTest {
             first.handOver();
             await().atMost(ReplicaCluster.WAIT).until(() -> !first.hasReplica());
             assertEquals(isLeaving ? ReplicaState.STORED : ReplicaState.HANDED_OVER, first.stored());
+            assertEquals(
+                    isLeaving
+                            ? Set.of()
+                            : Set.of(cluster.machines.get(1).running().view().self()),
+                    first.running().replicas.takeSoleHeirs(ReplicaCluster.PARTITION));
         }
     }
 

@@ -131,7 +131,7 @@ final class SimulatedReplicas {
 
         void stop() {
             if (isHandedOver()) {
-                persist(replicator.orElseThrow().handOver().lastNote(state));
+                persist(replicator.orElseThrow().handOver().end(state));
             }
             replicator.ifPresent(Replicator::left);
             replicator = Optional.empty();

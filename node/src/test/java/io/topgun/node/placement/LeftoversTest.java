@@ -11,6 +11,7 @@ import io.topgun.node.cluster.Replicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class LeftoversTest {
     private static final int PARTITION = 7;
 
-    private final Leftovers leftovers = new Leftovers(2, Duration.ofSeconds(1));
+    private Set<NodeId> soleHeirs = Set.of();
+    private final Leftovers leftovers = new Leftovers(2, Duration.ofSeconds(1), partition -> soleHeirs);
 
     private static NodeInfo node(int number, ReplicaState state, boolean isReachable, boolean isLeaving) {
         NodeId id = new NodeId("pekko://topgun@127.0.0." + number + ":7270", 1);
@@ -86,6 +88,27 @@ class LeftoversTest {
         assertEquals(List.of(PARTITION), recalled);
     }
 
+    /** The other one's disk hung: what was replicated is only here once that heir is lost. */
+    @Test
+    void shouldRecallWhenTheOnlyOneIsLostWhoHadAll() {
+        NodeInfo hadAll = node(2, ReplicaState.LIVE);
+        NodeInfo lacking = node(3, ReplicaState.LIVE);
+        NodeInfo copied = node(4, ReplicaState.LIVE);
+        soleHeirs = Set.of(hadAll.id());
+        leave();
+        List<Integer> recalled = new ArrayList<>();
+        leftovers.recall(view(ReplicaState.HANDED_OVER, hadAll, lacking, copied), recalled::add);
+        assertEquals(List.of(), recalled);
+        leftovers.recall(view(ReplicaState.HANDED_OVER, lacking, copied), recalled::add);
+        assertEquals(List.of(PARTITION), recalled);
+
+        soleHeirs = Set.of();
+        leave();
+        leftovers.recall(view(ReplicaState.HANDED_OVER, hadAll, copied), recalled::add);
+        leftovers.recall(view(ReplicaState.HANDED_OVER, copied), recalled::add);
+        assertEquals(List.of(PARTITION), recalled, "the next time all had it");
+    }
+
     @Test
     void shouldKeepWhatOthersMayLack() {
         assertKept(view(ReplicaState.STORED, node(2, ReplicaState.LIVE), node(3, ReplicaState.LIVE)));
@@ -123,7 +146,7 @@ class LeftoversTest {
     /** All that had it may have been lost since, and others have begun empty. */
     @Test
     void shouldKeepWhatWasThereWhenTheNodeStarted() {
-        Leftovers afterARestart = new Leftovers(2, Duration.ofSeconds(1));
+        Leftovers afterARestart = new Leftovers(2, Duration.ofSeconds(1), partition -> Set.of());
         List<Integer> cleared = new ArrayList<>();
         afterARestart.tidy(moved(), 0, cleared::add);
         afterARestart.tidy(moved(), 5_000, cleared::add);

@@ -83,7 +83,7 @@ final class SimulatedNodes {
         }
 
         private Leftovers newLeftovers() {
-            return new Leftovers(settings.replicas(), settings.keepMoved());
+            return new Leftovers(settings.replicas(), settings.keepMoved(), partition -> Set.of());
         }
 
         void clear() {
