@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.node.cluster.ReplicaState;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -8,11 +9,16 @@ import java.util.Set;
 /** Whether a replica that has no live sibling to read from goes on from what it has, or waits for one that may have something better. */
 final class Precedence {
     private static final long NEVER = Long.MIN_VALUE / 2;
+    private static final Set<ReplicaState> UNREAD = EnumSet.of(ReplicaState.HANDED_OVER, ReplicaState.STORED);
 
     private final Patience patience;
     private final Set<ReplicaState> siblings = EnumSet.noneOf(ReplicaState.class);
     /** Whether all that are live are {@link Sibling#isBehind}. */
     private boolean areLiveOnesBehind;
+    /** Whether a store that works has a copy which no replica has read. */
+    private boolean isUnreadReadable;
+    /** Since when only failed stores have one. */
+    private long unreadableMs;
     /** Since when the own store takes nothing. */
     private long failedMs = Long.MAX_VALUE;
     /** The live siblings that take writes, or that did so last. */
@@ -48,10 +54,17 @@ final class Precedence {
         noteWhoGoesOn(now, nowMs);
         knownMs = areAllKnown ? knownMs : nowMs;
         readMs = areAllKnown && !siblings.contains(ReplicaState.STORED) ? readMs : nowMs;
+        unreadableMs = isAnyUnread() && !isUnreadReadable ? unreadableMs : nowMs;
         areAllKnown = areAll;
         siblings.clear();
         now.forEach(sibling -> siblings.add(sibling.state()));
         areLiveOnesBehind = now.stream().allMatch(it -> it.state() != ReplicaState.LIVE || it.isBehind());
+        isUnreadReadable =
+                now.stream().anyMatch(it -> UNREAD.contains(it.state()) && it.store() == Sibling.Store.WORKS);
+    }
+
+    private boolean isAnyUnread() {
+        return !Collections.disjoint(siblings, UNREAD);
     }
 
     private void noteWhoGoesOn(List<Sibling> now, long nowMs) {
@@ -107,10 +120,10 @@ final class Precedence {
                 && !bringNothing;
     }
 
-    /** So may one that was live and went before this one had all. */
+    /** So may one that was live and went before this one had all. A failed store is given no replica to read its copy, if it has none yet. */
     private boolean mayOthersHaveMore(long nowMs) {
-        return siblings.contains(ReplicaState.HANDED_OVER)
-                || siblings.contains(ReplicaState.STORED)
+        return isUnreadReadable
+                || (isAnyUnread() && nowMs - unreadableMs < patience.recoveryMs())
                 || siblings.contains(ReplicaState.RETURNING)
                 || nowMs - liveSeenMs < patience.recoveryMs();
     }

@@ -9,19 +9,23 @@ import io.topgun.node.cluster.ReplicaState;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** For whom a copy waits that is older than the retention; those of new replicas are in {@link FollowingTest}. */
+/** For whom a copy waits that is older than the retention; most of what new replicas wait for is in {@link FollowingTest}. */
 class PrecedenceTest {
     private static final long AGAIN_MS = 5_000;
+    private static final long RECOVERY_MS = 900_000;
     private static final long START_MS = 1_000_000;
 
-    private final Precedence precedence = new Precedence(new Patience(AGAIN_MS, 900_000, node -> 0));
+    private final Precedence precedence = new Precedence(new Patience(AGAIN_MS, RECOVERY_MS, node -> 0));
 
     private void siblingIs(ReplicaState state, long afterMs) {
-        precedence.siblings(
-                List.of(new Sibling(new NodeId("a", 1), 1, 1, state, true, false, Sibling.Store.WORKS)),
-                true,
-                START_MS + afterMs);
+        precedence.siblings(List.of(sibling(state, Sibling.Store.WORKS)), true, START_MS + afterMs);
+    }
+
+    private static Sibling sibling(ReplicaState state, Sibling.Store store) {
+        return new Sibling(new NodeId(store.name(), 1), 1, 1, state, true, false, store);
     }
 
     private boolean isFirst(long afterMs) {
@@ -53,6 +57,22 @@ class PrecedenceTest {
         state.apply(new Event.HandedOver(1));
         assertEquals(Recovered.COPY, Recovered.of(state, 1, START_MS, Duration.ofDays(30)));
         assertEquals(Recovered.OLD_COPY, Recovered.of(state, 2, START_MS, Duration.ofDays(30)));
+    }
+
+    /** Its node counts as leaving, and is given no replica that would read it. */
+    @ParameterizedTest
+    @EnumSource(names = {"HANDED_OVER", "STORED"})
+    void shouldNotWaitForGoodForWhatIsUnreadOnAFailedStore(ReplicaState unread) {
+        siblingIs(unread, 0);
+        long failedMs = START_MS + 10 * RECOVERY_MS;
+        assertFalse(precedence.isFirst(Recovered.NOTHING, failedMs));
+
+        List<Sibling> failed = List.of(sibling(unread, Sibling.Store.FAILED_BEFORE));
+        precedence.siblings(failed, true, failedMs);
+        precedence.siblings(failed, false, failedMs + 1_000); // a node joins
+        precedence.siblings(failed, true, failedMs + 2_000);
+        assertFalse(precedence.isFirst(Recovered.NOTHING, failedMs + RECOVERY_MS - 1));
+        assertTrue(precedence.isFirst(Recovered.NOTHING, failedMs + RECOVERY_MS));
     }
 
     @Test
