@@ -59,7 +59,7 @@ public final class Vacancies implements Demand {
     /** How many nodes must still come before a cluster begins of which nobody remembers anything. */
     private volatile int expected;
 
-    private List<NodeInfo> before = List.of();
+    private List<NodeInfo> seen = List.of();
     /** Whether its view has ever been complete. Before, it may take itself for alone, and the numbers of others' slots for free. */
     private boolean hasHeardOfAll;
     /** Whether some partition is live nowhere, and since when. */
@@ -110,9 +110,9 @@ public final class Vacancies implements Demand {
         nowMs = atMs;
         Map<String, NodeInfo> now = new HashMap<>();
         view.nodes().forEach(node -> now.put(node.id().address(), node));
-        for (NodeInfo node : before) {
-            NodeInfo seen = now.get(node.id().address());
-            if (seen == null || (seen.isLeaving() && !node.isLeaving())) {
+        for (NodeInfo node : seen) {
+            NodeInfo still = now.get(node.id().address());
+            if (still == null || (still.isLeaving() && !node.isLeaving())) {
                 away.putIfAbsent(node.id().address(), new Away(node, nowMs));
             }
         }
@@ -136,7 +136,7 @@ public final class Vacancies implements Demand {
         expected = holders.last().isEmpty() && isBroken ? initialSize - now.size() : 0;
         hasHeardOfAll |= view.isComplete();
         brokenMs = isBroken && expected <= 0 && hasHeardOfAll ? brokenMs : nowMs;
-        before = view.nodes();
+        seen = view.nodes();
         // Who is not a member yet sees nobody.
         awaited = isBroken && view.isComplete() ? holders.awaited(view, leftMs(view, nowMs)) : Awaited.NOBODY;
     }
@@ -349,7 +349,8 @@ public final class Vacancies implements Demand {
             stuck += isRunning && node.hangs() && state != ReplicaState.LIVE ? 1 : 0;
             behind += state == ReplicaState.LIVE && node.lags() ? 1 : 0;
             better += isReadable && !node.lags() ? 1 : 0;
-            empty += state == ReplicaState.NEW ? 1 : 0;
+            boolean bringsNothing = isRunning && node.hangs() && !state.isRunning() && state != ReplicaState.STORED;
+            empty += state == ReplicaState.NEW || bringsNothing ? 1 : 0;
             here += hadIt ? 1 : 0;
             returned += hadIt && isReadable ? 1 : 0;
             parted += hadIt && isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
@@ -379,8 +380,10 @@ public final class Vacancies implements Demand {
         int urgent = Math.min(URGENT + (isLive ? stuck : 0) + Math.min(behind, better), wanted);
         int missing = Math.max(wanted - kept, urgent) - running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
-        // New ones wait for every disk, so more while there are no others.
-        boolean isToBeRead = running == empty ? unread + handedOver > 0 : unread > 0 && running <= wanted;
+        // New ones wait for every disk, so more while there are no others, and none is live on a node that leaves.
+        boolean areWaiting = running == empty
+                && seen.stream().noneMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
+        boolean isToBeRead = areWaiting ? unread + handedOver > 0 : unread > 0 && running <= wanted;
         return running > 0 && isToBeRead ? Math.max(1, missing) : missing;
     }
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is to be started as nodes come and go. */
@@ -150,6 +151,37 @@ class VacanciesTest extends SeenNodes {
         assertEquals(Set.of(3), missing());
         trouble(4, fault);
         assertEquals(Set.of(), missing(), "a copy there would be no better");
+    }
+
+    /** They copy from it and wait for no disk; one more would be asked for in each round, whatever the memory. */
+    @Test
+    void shouldStartNoMoreForAnOlderCopyWhileNewOnesReadFromANodeThatLeaves() {
+        node(1, 1, true, ReplicaState.LIVE, 0);
+        node(2, 1, false, ReplicaState.NEW, 1);
+        node(3, 1, false, ReplicaState.NEW, 2);
+        node(4, 1, false, ReplicaState.NEW, 3);
+        node(5, 1, false, ReplicaState.HANDED_OVER, -1);
+        assertEquals(Set.of(), missing());
+        nodes.remove(1);
+        missing();
+        nowMs += RECOVERY_MS;
+        assertEquals(Set.of(0), missing());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ABSENT", "HANDED_OVER"})
+    void shouldHaveACopyReadForWhichNewOnesWaitBesideASlotThatCannotStart(ReplicaState unstarted) {
+        restarted(5);
+        node(1, 1, false, ReplicaState.NEW, 0);
+        node(2, 1, false, ReplicaState.NEW, 1);
+        node(3, 1, false, unstarted, 2);
+        trouble(3, NodeInfo.HANGS);
+        node(4, 1, false, ReplicaState.HANDED_OVER, -1);
+        missing();
+        nowMs += RECOVERY_MS - 1;
+        assertEquals(Set.of(), missing(), "who had it last may come");
+        nowMs += 1;
+        assertEquals(Set.of(3), missing());
     }
 
     @Test
