@@ -244,9 +244,9 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
     private Map<String, Set<Slot>> held(Map<ActorRef, IndexedSeq<String>> current, ClusterView now) {
         Map<String, Set<Slot>> held = new HashMap<>();
         current.forEach((region, ids) -> {
-            Set<Slot> slots = new HashSet<>();
+            // The region of a node's earlier run may still be among them.
+            Set<Slot> slots = held.computeIfAbsent(node(region), none -> new HashSet<>());
             CollectionConverters.asJava(ids).forEach(id -> slots.add(SLOTS.computeIfAbsent(id, Slot::of)));
-            held.put(node(region), slots);
         });
         now.nodes().stream()
                 .filter(NodeInfo::isLeaving)

@@ -209,6 +209,21 @@ class RebalanceTest {
         }
     }
 
+    /** Until a coordinator notices that it has missed the end of a node's earlier run. */
+    @Test
+    void shouldPlaceNoSiblingsOnANodeWithTwoRegions() {
+        told.replaceAll(node -> node.with(Replicas.NONE));
+        demand = (partition, now, isAsked) -> true;
+        ActorRef earlier =
+                REGIONS.system.provider().resolveActorRef(SeenNodes.address(1) + "/system/sharding/partition#9");
+        for (ActorRef holding : List.of(earlier, REGIONS.of(1))) {
+            homes.clear();
+            homes.putAll(Map.of(earlier, Set.of(), REGIONS.of(1), Set.of()));
+            homes.put(holding, Set.of("0#0"));
+            assertEquals(Optional.empty(), askedByARegion("0#1"));
+        }
+    }
+
     private void hearOfTheFourth(UnaryOperator<NodeInfo> news) {
         told.replaceAll(node -> node.id().address().equals(FOURTH) ? news.apply(node) : node);
     }
