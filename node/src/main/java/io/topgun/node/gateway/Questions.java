@@ -5,6 +5,7 @@ import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Prefixes;
+import java.nio.CharBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,34 +69,35 @@ final class Questions {
             }
         }
 
-        /** A FETCH or PICK: how many prefixes it has, and how it is asked with a tag. */
+        /** A FETCH or PICK: how many prefixes it has, a bucket without any counting as one, and how it is asked with a tag. */
         record Fetch(long subId, int prefixes, LongFunction<PartitionReplica.Command> question) implements Purpose {
             static Fetch of(Message.Fetch fetch, Pace pace, ActorRef<ReadReply> replyTo) {
                 String map = fetch.map();
+                int depth = fetch.depth();
                 OptionalInt width = fetch.width();
+                // It waits for as long as its client answers no ping, and the list takes ten times as much.
+                char[] wanted = new char[fetch.buckets().size()];
+                for (int i = 0; i < wanted.length; i++) {
+                    wanted[i] = (char) fetch.buckets().get(i).intValue();
+                }
                 return new Fetch(fetch.subId(), 0, tag -> {
-                    if (fetch.buckets().isEmpty()) {
+                    if (wanted.length == 0) {
                         return new PartitionReplica.ReadDigests(
-                                tag, map, fetch.depth(), width.orElse(Prefixes.WIDTH_MAX), replyTo);
+                                tag, map, depth, width.orElse(Prefixes.WIDTH_MAX), replyTo);
                     }
+                    List<Integer> buckets =
+                            CharBuffer.wrap(wanted).chars().boxed().toList();
                     return width.isPresent()
                             ? new PartitionReplica.ReadKeys(
-                                    tag,
-                                    map,
-                                    fetch.depth(),
-                                    width.getAsInt(),
-                                    fetch.buckets(),
-                                    pace.chunkBytes(),
-                                    replyTo)
-                            : new PartitionReplica.ReadBuckets(
-                                    tag, map, fetch.depth(), fetch.buckets(), pace.chunkBytes(), replyTo);
+                                    tag, map, depth, width.getAsInt(), buckets, pace.chunkBytes(), replyTo)
+                            : new PartitionReplica.ReadBuckets(tag, map, depth, buckets, pace.chunkBytes(), replyTo);
                 });
             }
 
             static Fetch of(Message.Pick pick, Pace pace, ActorRef<ReadReply> replyTo) {
                 int prefixes = 0;
                 for (Prefixes bucket : pick.buckets()) {
-                    prefixes += bucket.prefixes().size();
+                    prefixes += Math.max(1, bucket.prefixes().size());
                 }
                 return new Fetch(
                         pick.subId(),
