@@ -7,7 +7,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -47,6 +51,9 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     /** How long a member must have called without naming this node, until this one takes itself for given up. */
     private static final long GIVEN_UP_MS = 10_000;
 
+    /** How long a node that gives way waits for its disk to have whom it is to join: where that hangs its clients are better off there. */
+    private static final long KEEP_MS = 3_000;
+
     private static final long FORGOTTEN_MS = 20_000;
 
     /** For so long one that has left is called on by its name, as it waits for that where it is back at another address: {@link Move}. */
@@ -58,6 +65,8 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     private record Tick() implements Command {}
 
     private record Seen(ClusterView view) implements Command {}
+
+    private record GiveWay(NodeId to, Optional<Throwable> notKept) implements Command {}
 
     /** Addresses of nodes that this one was told of, or knew when it last ran. */
     record Known(Set<String> addresses) implements Command {}
@@ -83,11 +92,12 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
     private final Map<String, Long> leftMs = new HashMap<>();
 
     private ClusterView view;
+    private boolean isGivingWay;
 
     /**
      * A node's lookout.
      *
-     * @param onGreater told the addresses of the greater cluster that this node is to join when it starts again
+     * @param onGreater told the addresses of the greater cluster that this node is to join when it starts again; it may block, or throw
      */
     public static Behavior<Command> create(Directory directory, Consumer<Set<String>> onGreater) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
@@ -118,6 +128,12 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
             case Seen seen -> onView(seen.view());
             case Known more -> known.add(more.addresses());
             case Sighting sighting -> onSighting(sighting);
+            case GiveWay(NodeId to, Optional<Throwable> notKept) -> {
+                notKept.ifPresent(why -> getContext()
+                        .getLog()
+                        .warn("The greater cluster may not be kept for the next start: {}", why.toString()));
+                end("There is a greater cluster at {}: this node ends, to join it", to);
+            }
         }
         return this;
     }
@@ -193,13 +209,20 @@ public final class Islands extends AbstractBehavior<Islands.Command> {
                 end("{} has gone on without this node: it ends, to join again", sighting.who());
             }
         } else if (yields(members(), sighting.members())) {
-            if (seenMs >= CONFIRMED_MS) {
-                onGreater.accept(addresses(sighting.members()));
-                end("There is a greater cluster at {}: this node ends, to join it", sighting.who());
+            if (seenMs >= CONFIRMED_MS && !isGivingWay) {
+                giveWay(sighting);
             }
         } else if (!sighting.isAnswer()) {
             tell(new Sighting(view.self(), members(), true, sighting.who().address(), false));
         }
+    }
+
+    private void giveWay(Sighting greater) {
+        isGivingWay = true;
+        Executor disk = Thread.ofPlatform().name("giving-way").daemon()::start;
+        var kept = CompletableFuture.runAsync(() -> onGreater.accept(addresses(greater.members())), disk)
+                .orTimeout(KEEP_MS, TimeUnit.MILLISECONDS);
+        getContext().pipeToSelf(kept, (done, failure) -> new GiveWay(greater.who(), Optional.ofNullable(failure)));
     }
 
     private void end(String why, NodeId other) {

@@ -95,11 +95,7 @@ public final class Membership {
     }
 
     private static void giveWay(Seeds seeds, Set<String> greater) {
-        try {
-            seeds.keepAtLast(greater.stream().map(NodeId::hostPort).collect(Collectors.toSet()));
-        } catch (UncheckedIOException e) {
-            LOG.warn("The greater cluster is not kept for the next start: {}", e.getMessage());
-        }
+        seeds.keepAtLast(greater.stream().map(NodeId::hostPort).collect(Collectors.toSet()));
     }
 
     private void keepMembers(Seeds seeds, DistributedDirectory directory) {

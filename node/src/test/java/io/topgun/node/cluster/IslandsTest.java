@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
@@ -50,6 +51,8 @@ class IslandsTest {
     private final List<ActorSystem<Object>> systems = new ArrayList<>();
     /** What nodes that gave way are to join. */
     private final Set<String> greater = ConcurrentHashMap.newKeySet();
+    /** They are to end though their disks hang as they keep that. */
+    private final CompletableFuture<Void> disk = new CompletableFuture<>();
 
     private static NodeId node(int number) {
         return new NodeId("pekko://topgun@127.0.0." + number + ":7270", number);
@@ -89,7 +92,7 @@ class IslandsTest {
         NodeId id = NodeId.of(Cluster.get(node).selfMember().uniqueAddress());
         DistributedDirectory directory = DistributedDirectory.start(
                 node, new NodeInfo(id, id.uid(), 1, "", true, false, Replicas.NONE), Roster.NONE);
-        node.systemActorOf(Islands.create(directory, greater::addAll), "islands", Props.empty())
+        node.systemActorOf(Islands.create(directory, this::keep), "islands", Props.empty())
                 .tell(new Islands.Known(known));
         Cluster.get(node)
                 .manager()
@@ -99,8 +102,14 @@ class IslandsTest {
         return directory;
     }
 
+    private void keep(Set<String> addresses) {
+        greater.addAll(addresses);
+        disk.join();
+    }
+
     @AfterEach
     void stop() {
+        disk.complete(null);
         systems.forEach(ActorSystem::terminate);
         systems.forEach(
                 system -> system.getWhenTerminated().toCompletableFuture().join());
