@@ -14,12 +14,15 @@ import java.util.function.LongSupplier;
  */
 final class SteadyTime implements LongSupplier {
     private static final long READ_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long JUMP_MS = 1_000;
 
     private final Path uptime;
     private final LongSupplier wallMs;
     private final LongSupplier nanos;
     private final AtomicLong readAtNanos;
     private volatile long suspendedMs;
+    /** The wall clock less the time awake when that was read. */
+    private volatile long wallAheadMs;
 
     SteadyTime() {
         this(Path.of("/proc/uptime"), System::currentTimeMillis, System::nanoTime);
@@ -30,15 +33,20 @@ final class SteadyTime implements LongSupplier {
         this.wallMs = wallMs;
         this.nanos = nanos;
         this.readAtNanos = new AtomicLong(nanos.getAsLong());
-        this.suspendedMs = suspendedMs(wallMs.getAsLong() - awakeMs());
+        this.wallAheadMs = wallMs.getAsLong() - awakeMs();
+        this.suspendedMs = suspendedMs(wallAheadMs);
     }
 
     @Override
     public long getAsLong() {
         long now = nanos.getAsLong();
         long readAt = readAtNanos.get();
-        if (now - readAt > READ_EVERY_NANOS && readAtNanos.compareAndSet(readAt, now)) {
+        long aheadMs = wallMs.getAsLong() - TimeUnit.NANOSECONDS.toMillis(now);
+        // By each thread that sees it: none may take a machine that has just woken for one whose clock has stepped.
+        boolean hasJumped = Math.abs(aheadMs - wallAheadMs) > JUMP_MS;
+        if (hasJumped || (now - readAt > READ_EVERY_NANOS && readAtNanos.compareAndSet(readAt, now))) {
             suspendedMs = suspendedMs(suspendedMs);
+            wallAheadMs = aheadMs;
         }
         return awakeMs() + suspendedMs;
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +40,23 @@ class SteadyTimeTest {
         nanos += 2 * SECOND;
         up("3704.00");
         assertEquals(start + HOUR_MS + 4_000, time.getAsLong());
+    }
+
+    /** Else its clock seems to have stepped for a second; an older node may confirm that, and then it is wrong for good. */
+    @Test
+    void shouldCountItAtOnceWhenTheMachineWakes() throws IOException {
+        up("100.00");
+        NodeClock clock =
+                new NodeClock(new ClockSettings(Duration.ofMinutes(1), Duration.ofMinutes(1)), () -> wallMs, time());
+        wallMs += HOUR_MS;
+        up("3700.00");
+        clock.compare(wallMs, HOUR_MS - 1, false);
+        nanos += 2 * SECOND;
+        wallMs += 2_000;
+        up("3702.00");
+        clock.watch();
+        assertEquals(Optional.empty(), clock.fault());
+        assertEquals(wallMs, clock.nowMs());
     }
 
     @Test
