@@ -76,7 +76,7 @@ final class Group {
 
     /** What this node has to say to a question of another one, which it answers on a thread that may wait. */
     void receive(ClusterMessage message) {
-        threads.execute(() -> {
+        (message instanceof LockPost.Invite ? seat.invitations() : threads).execute(() -> {
             try {
                 handle(message);
             } catch (IOException | RuntimeException e) {
@@ -212,7 +212,7 @@ final class Group {
                     "A node has no vote, as it is in a group that nobody leads: DATA/locks/*/{}",
                     there.group().id());
         }
-        return isOne;
+        return isOne && !(there.hasLogFailed() && group.hasDecided());
     }
 
     /** Where this node decides, has those vote who should; to be called again and again. */

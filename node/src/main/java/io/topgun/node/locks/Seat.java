@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,10 +17,19 @@ final class Seat {
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+    private static final int INVITATIONS_MAX = 1_000;
 
     private final Path dir;
     private final long storeId;
     private final LockPost post;
+    private final Executor invitations = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(INVITATIONS_MAX),
+            Thread.ofPlatform().daemon().name("locks-invited").factory(),
+            new ThreadPoolExecutor.DiscardOldestPolicy());
     private volatile Optional<Raft> raft = Optional.empty();
     private long notBeforeNanos = System.nanoTime();
     private long pauseNanos = PAUSE_NANOS;
@@ -32,6 +44,11 @@ final class Seat {
 
     Path dir() {
         return dir;
+    }
+
+    /** Where to {@link #accept}, one at a time: they go on coming while the disk hangs, and each would keep a thread. */
+    Executor invitations() {
+        return invitations;
     }
 
     Optional<Raft> raft() {
@@ -84,7 +101,10 @@ final class Seat {
             Standing taken = take(invited, votes);
             note(invited);
             isSilent = false;
-            return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
+            return new LockPost.Part(
+                    taken,
+                    raft.isPresent() && raft.get().leader() != 0,
+                    raft.isPresent() && raft.get().machine().hasLogFailed());
         } catch (IOException e) {
             if (!isSilent) {
                 LOG.warn("This node does not answer who decides about locks, because of {}: {}", dir, e.toString());

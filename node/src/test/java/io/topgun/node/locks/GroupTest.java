@@ -13,6 +13,8 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Replicas;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -174,6 +177,38 @@ class GroupTest {
 
     private Stream<Member> present() {
         return members.stream().filter(member -> !member.isLost);
+    }
+
+    /** Each change that it holds up ends with another leader, who would choose it again. */
+    @Test
+    void shouldGiveNoVoteToANodeWhoseLogHasFailed() {
+        Member leader = leaderOf(4);
+        members.getLast().group.raft().orElseThrow().machine().notifyLogFailed(new IOException("no room"), null);
+        present().filter(member -> member != leader).findFirst().orElseThrow().lose();
+        members.add(new Member(5));
+        await().atMost(WITHIN).until(() -> {
+            leader.group.watch();
+            return leader.group.raft().orElseThrow().voters().contains(5L);
+        });
+    }
+
+    /** The leader invites every few seconds, for as long as the node is a member. */
+    @Test
+    void shouldNotHaveAThreadWaitForEachInvitationWhileTheDiskHangs() throws Exception {
+        Standing standing = Standing.found(Set.of(1L));
+        standing.keep(dir);
+        Path founders = standing.in(dir).resolve("founders");
+        Files.delete(founders);
+        assertEquals(0, new ProcessBuilder("mkfifo", founders + ".new").start().waitFor()); // nobody reads it
+        Directory directory = new GivenDirectory(() -> new ClusterView(new NodeId("alone", 2), List.of()));
+        Group group = new Group(dir, 2, directory, new LockPost(kit.system(), directory));
+        ActorRef<LockPost.Part> leader = kit.<LockPost.Part>createTestProbe().ref();
+        long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
+        for (int i = 0; i < 1_000; i++) {
+            group.receive(new LockPost.Invite(standing, false, leader));
+        }
+        long started = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - before;
+        assertTrue(started < 200, started + " threads");
     }
 
     /** Ratis refuses that amid a change, and this one begins just because the leader leaves. */
