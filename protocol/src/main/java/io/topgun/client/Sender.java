@@ -297,8 +297,14 @@ final class Sender {
         return level.compareTo(highest) <= 0;
     }
 
+    /** Sends again at once all that waits for its back-off. */
+    void hurry() {
+        all(op -> op.state == State.POSTPONED).forEach(outbox::release);
+        repeatAccepted();
+    }
+
     /** Sends again what was taken below the level wanted, if this server can do better. */
-    void repeatAccepted() {
+    private void repeatAccepted() {
         if (canReachLevel()) {
             all(op -> op.state == State.ACCEPTED).forEach(outbox::release);
         }

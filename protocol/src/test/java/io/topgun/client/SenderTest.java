@@ -169,6 +169,9 @@ class SenderTest {
         reject(ErrorCode.OVERLOADED, ops);
         sender.wake(DAY_MS);
         assertEquals(ops, nextOps());
+        reject(ErrorCode.OVERLOADED, ops);
+        sender.hurry();
+        assertEquals(ops, nextOps(), "a client that is closed has no time for a back-off");
     }
 
     @Test
