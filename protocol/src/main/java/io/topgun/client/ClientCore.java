@@ -250,9 +250,7 @@ final class ClientCore implements Connection.Owner {
             if (live.replica.isReleased()) {
                 open(live);
             }
-            CompletableFuture<Void> own =
-                    live.replica.synced().whenCompleteAsync((done, failure) -> {}, turns::outside);
-            return live.replica.listeners().await(own);
+            return live.replica.listeners().await(live.replica.synced(), turns::outside);
         });
     }
 

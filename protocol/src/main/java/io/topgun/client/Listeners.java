@@ -2,11 +2,14 @@ package io.topgun.client;
 
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Who is told which keys of a map have changed, and who waits for it to be synced. */
 final class Listeners {
@@ -14,7 +17,10 @@ final class Listeners {
 
     private final String map;
     private final List<Consumer<Set<String>>> all = new CopyOnWriteArrayList<>();
-    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+    /** The shared future of each. */
+    private final Map<CompletableFuture<Void>, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
+
+    private @Nullable CompletableFuture<Void> watched;
 
     Listeners(String map) {
         this.map = map;
@@ -26,17 +32,35 @@ final class Listeners {
         return () -> all.remove(listener);
     }
 
-    /** Takes note of a wait until its future is done, or cancelled. */
+    /**
+     * A future for one caller that ends as a shared one does, and whose callbacks hold up no other's. Not one that depends on it: that would
+     * be kept until then, though it was cancelled. Called by one at a time.
+     */
     @SuppressWarnings("CollectionUndefinedEquality") // the very future is meant
-    <T> CompletableFuture<T> await(CompletableFuture<T> wait) {
-        waits.add(wait);
+    CompletableFuture<Void> await(CompletableFuture<Void> shared, Executor outside) {
+        CompletableFuture<Void> wait = new CompletableFuture<>();
+        waits.put(wait, shared);
         var unused = wait.whenComplete((done, failure) -> waits.remove(wait));
+        if (shared.isDone()) {
+            end(wait, shared, outside);
+        } else if (shared != watched) {
+            watched = shared;
+            unused = shared.whenComplete((done, failure) -> waits.forEach((one, its) -> {
+                if (its == shared) {
+                    end(one, shared, outside);
+                }
+            }));
+        }
         return wait;
+    }
+
+    private static void end(CompletableFuture<Void> wait, CompletableFuture<Void> done, Executor outside) {
+        var unused = wait.completeAsync(done::join, outside);
     }
 
     /** One that is done may still be listed: the callbacks of the application run before it is dropped. */
     boolean isAwaited() {
-        return waits.stream().anyMatch(wait -> !wait.isDone());
+        return waits.keySet().stream().anyMatch(wait -> !wait.isDone());
     }
 
     /** Tells all of some keys, whatever one of them throws. */

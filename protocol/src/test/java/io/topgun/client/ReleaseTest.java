@@ -165,11 +165,21 @@ class ReleaseTest {
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldEndManyWaitsInTimeThatGrowsWithTheirNumber() {
         Listeners listeners = new Listeners("m");
-        List<CompletableFuture<Void>> waits = Stream.generate(() -> listeners.await(new CompletableFuture<Void>()))
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        List<CompletableFuture<Void>> waits = Stream.generate(() -> listeners.await(synced, Runnable::run))
                 .limit(200_000)
                 .toList();
         waits.forEach(wait -> wait.complete(null));
         assertFalse(listeners.isAwaited());
+    }
+
+    /** As each request of a service may, for as long as no node is reached. */
+    @Test
+    void shouldKeepNothingOfWaitsThatWereGivenUp() {
+        for (int i = 0; i < 1_000; i++) {
+            map.synced().cancel(false);
+        }
+        assertEquals(1, map.replica.synced().getNumberOfDependents());
     }
 
     @Test
