@@ -69,6 +69,17 @@ describe('what keeps changing', () => {
     expect(savedAtMs.length).toBe(saves + 1);
   });
 
+  it('has one save wait behind a store that hangs, not one for each change or release', async () => {
+    store.commit = () =>
+      new Promise((_, reject) => setTimeout(reject, 30_000, new Error('no answer')));
+    await change(10, 600);
+    for (let released = 0; released < 10; released++) void checkpoints.save(replica);
+    const closed = vi.fn();
+    void checkpoints.close().then(closed);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(closed).toHaveBeenCalled();
+  });
+
   it('is saved once a minute, however large', async () => {
     expect(await change(20_000_000, 200)).toBe(60);
   });
@@ -101,7 +112,7 @@ describe('a map that is let go of while saving fails', () => {
     const cell = valueCell({ ms: 1, counter: 0, writer: 'w' }, 1, FOREVER);
     for (const each of [gone, replica]) each.confirm(partitionOf('k'), 'k', cell);
     checkpoints.settle({ writer: 'w', id: 1 });
-    await checkpoints.saveLast(gone);
+    await checkpoints.save(gone);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(commit.mock.lastCall?.[0].slices.map(({ map }) => map)).toEqual(saved);
   });

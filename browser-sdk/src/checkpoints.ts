@@ -48,8 +48,10 @@ export class Checkpoints {
   #touchedMs = 0;
   #dueMs = 0;
   #restsUntilMs = -Infinity;
-  #isStopped = false;
+  #isClosed = false;
   #running: Promise<void> = Promise.resolve();
+  /** Whether the last save has not begun. */
+  #isQueued = false;
 
   constructor(settings: CheckpointSettings) {
     this.#settings = settings;
@@ -63,7 +65,7 @@ export class Checkpoints {
 
   /** Something changed: save when it is quiet, but not too late. */
   touch(): void {
-    if (this.#isStopped) return;
+    if (this.#isClosed) return;
     this.#touchedMs = performance.now();
     if (this.#timer) return;
     const isFilling =
@@ -83,28 +85,26 @@ export class Checkpoints {
   }
 
   /**
-   * Saves now. Never rejects: what could not be saved is tried again later. `atOnce` packs without a
-   * pause, for a page that is about to go.
+   * Saves now, also a replica that the client lets go of. Never rejects: what could not be saved is tried again later. One that has not
+   * begun does for all who ask meanwhile: behind a store that hangs each takes half a minute.
    */
-  save(atOnce?: boolean): Promise<void> {
+  save(leaving?: Replica): Promise<void> {
+    if (leaving) this.#leaving.add(leaving);
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    this.#running = this.#running.then(() => this.#commit(atOnce));
+    if (!this.#isQueued) this.#running = this.#running.then(() => this.#commit());
+    this.#isQueued = true;
     return this.#running;
   }
 
-  /** Saves a replica that the client lets go of. */
-  saveLast(replica: Replica): Promise<void> {
-    this.#leaving.add(replica);
+  /** Saves for the last time, and packs without a pause, as the page may be about to go. */
+  close(): Promise<void> {
+    this.#isClosed = true;
     return this.save();
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    clearTimeout(this.#timer);
-  }
-
-  async #commit(atOnce?: boolean): Promise<void> {
+  async #commit(): Promise<void> {
+    this.#isQueued = false;
     const store = await this.#settings.store;
     const settled = this.#settled.splice(0);
     const dirty = this.#dirty();
@@ -112,7 +112,7 @@ export class Checkpoints {
     const commit = (rest: Omit<Checkpoint, 'settled'>): Promise<void> =>
       store.commit({ ...rest, settled }).then(() => this.#settings.onSaved(settled));
     try {
-      const slices = await this.#pack(dirty, atOnce);
+      const slices = await this.#pack(dirty);
       const { clock } = this.#settings;
       // It goes back to what this page has seen, which may be older than what others have stored.
       const clockMs = Math.max(clock.highWaterMs, clock.isRewound ? clock.nowMs() : 0);
@@ -130,11 +130,14 @@ export class Checkpoints {
         this.#settled = settled.concat(this.#settled);
         for (const [replica] of dirty) this.#leaving.add(replica);
       });
-      this.#retry();
+      if (this.#isClosed) return;
+      // After a full disk, say: no sooner than the rest of the page can do something about it.
+      clearTimeout(this.#timer);
+      this.#timer = setTimeout(() => void this.save(), RETRY_MS);
     }
   }
 
-  async #pack(dirty: [Replica, number][], atOnce?: boolean): Promise<StoredSlice[]> {
+  async #pack(dirty: [Replica, number][]): Promise<StoredSlice[]> {
     const slices: StoredSlice[] = [];
     let since = performance.now();
     for (const [replica, partition] of dirty) {
@@ -145,18 +148,11 @@ export class Checkpoints {
         Math.max(this.#restsUntilMs, since - CREDIT_MS) + slice.block.length / BYTES_PER_MS,
         since + REST_MAX_MS,
       );
-      if (atOnce || performance.now() - since < BUSY_MS) continue;
+      if (this.#isClosed || performance.now() - since < BUSY_MS) continue;
       await pause();
       since = performance.now();
     }
     return slices;
-  }
-
-  /** After a full disk, say: no sooner than the rest of the page can do something about it. */
-  #retry(): void {
-    if (this.#isStopped) return;
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.save(), RETRY_MS);
   }
 
   #dirty(): [Replica, number][] {

@@ -250,8 +250,7 @@ export class TopGunClient implements Client {
     this.#listenToPage('removeEventListener'); // no sooner: the page may go while writes wait for the store
     this.#otherTabs.close();
     if (!this.#isForgetting) this.#sender.close();
-    await this.#checkpoints.save(true);
-    this.#checkpoints.stop();
+    await this.#checkpoints.close();
     await this.#storage.close();
   }
 

@@ -313,11 +313,12 @@ function completed(transaction: IDBTransaction): Promise<void> {
 
 /** Rejects what is not answered in time. That is told in steps, as a page that was suspended itself has not waited meanwhile. */
 function inTime<T>(answer: Promise<T>, withinMs: number = ANSWER_WITHIN_MS): Promise<T> {
-  return new Promise((resolve, reject) => {
-    let steps = 0;
-    const timer = setInterval(() => {
+  let timer: ReturnType<typeof setInterval>;
+  let steps = 0;
+  return new Promise<T>((resolve, reject) => {
+    timer = setInterval(() => {
       if (++steps === STEPS) reject(new Error('the database did not answer'));
     }, withinMs / STEPS);
-    answer.then(resolve, reject).finally(() => clearInterval(timer));
-  });
+    answer.then(resolve, reject);
+  }).finally(() => clearInterval(timer));
 }

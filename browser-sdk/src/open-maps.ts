@@ -122,7 +122,7 @@ export class OpenMaps {
     // What is added by its handle from now on does not come to it.
     replica.counted.clear();
     const saved: Promise<unknown> = checkpoints
-      .saveLast(replica)
+      .save(replica)
       .then(() => this.#saving.get(name) === saved && this.#saving.delete(name));
     this.#saving.set(name, saved);
   }

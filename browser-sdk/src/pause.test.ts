@@ -35,7 +35,7 @@ function save(store: MemoryStore): Promise<void> {
     isLive: () => true,
     onSaved: () => {},
     onError: () => {},
-  }).save(false);
+  }).save();
 }
 
 describe.each([

@@ -368,6 +368,7 @@ describe('a tab that the browser has suspended amid a write', () => {
     expect(await msFor(others.synced)).toBeLessThan(20_000);
     expect(await msFor(numbers.set('second', 1).server)).toBeLessThan(20_000);
     expect(await msFor(client.close())).toBeLessThan(70_000);
+    expect(vi.getTimerCount()).toBe(0);
     vi.useRealTimers();
     resume();
     await peer.stop();
