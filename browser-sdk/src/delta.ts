@@ -98,7 +98,7 @@ export function rewriteDelta(
 function changedFields(input: unknown, limits: Limits): Field[] {
   if (!isPlainObject(input)) throw invalidValue('only an object has fields to update');
   const fields = fieldsOf(input, limits);
-  if (fields.length === 0) throw invalidValue('update without a field');
+  if (fields.length === 0) throw invalidValue('no fields to update');
   return fields;
 }
 

@@ -190,6 +190,8 @@ describe('an entry with an idle time', () => {
     await client.release('sessions');
     atMs = 30_000;
     expect([map.get('a'), client.outbox.size]).toEqual([1, 0]);
+    await client.getMap('sessions').loaded;
+    expect([map.get('a'), client.outbox.size]).toEqual([1, 0]);
   });
 
   it('is sent though it was touched before', async () => {

@@ -17,6 +17,7 @@ import {
 } from './outbox.ts';
 import { refresh, rollBack, show } from './overlay.ts';
 import { Postponed } from './postponed.ts';
+import type { Replica } from './replica.ts';
 import { isOrphan, postdateAll, restampAll } from './restamping.ts';
 import { Saver } from './saver.ts';
 import type { SenderSettings } from './sender-settings.ts';
@@ -93,11 +94,11 @@ export class Sender {
   }
 
   /** As a write that nobody asked for, because an entry was read. Of several that wait the last one is kept. */
-  touch(made: NewOp): void {
+  touch(made: NewOp, read: Replica): void {
     const [op] = pending(made, true);
-    // Where it shows nowhere, as in a map that was let go of, each look would touch again.
-    const [replica] = this.#settings.replicasOf(op.map);
-    if (!replica || this.#readOnly.has(entryOf(op)) || frameBytesOf(op) > this.#opBytesMax) return;
+    // It would not show in a replica that was let go of, where each look would touch again.
+    const isOpen = this.#settings.replicasOf(op.map).includes(read);
+    if (!isOpen || this.#readOnly.has(entryOf(op)) || frameBytesOf(op) > this.#opBytesMax) return;
     this.#take(op);
     this.#replaceBy(op);
     this.#saver.save(op);

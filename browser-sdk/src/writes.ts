@@ -66,7 +66,7 @@ export class Writes {
     const stamp = this.#clock.next();
     const cell = touchDelta(replica.cell(key), stamp.ms);
     const id = this.#sender.nextId();
-    if (cell) this.#sender.touch({ id, map: replica.map, key, cell, stamp, by: 0 });
+    if (cell) this.#sender.touch({ id, map: replica.map, key, cell, stamp, by: 0 }, replica);
   }
 
   /** What was passed in for a write that may wait until its map is loaded: a copy then, as the application may change it meanwhile. */
