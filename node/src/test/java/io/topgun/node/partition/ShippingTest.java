@@ -269,6 +269,27 @@ class ShippingTest {
         assertEquals(List.of(false), alone);
     }
 
+    /** It lacks what has changed again behind its position. */
+    @Test
+    void shouldNotCountWhoIsInTheMidstOfAFirstReadingAsASecondDisk() {
+        List.of("k1", "k2", "k1").forEach(this::write);
+        List<Boolean> first = awaited(1);
+        follow(A, new LogPosition(STORE, INCARNATION, Cursor.at(2), false), true);
+        assertEquals(List.of(), first);
+    }
+
+    @Test
+    void shouldLetNobodyWaitForASiblingThatIsSilent() {
+        write("k1");
+        List<Boolean> told = awaited(1);
+        siblings(A);
+        assertEquals(List.of(), told);
+        Sibling silent = new Sibling(A, 1, 1, ReplicaState.LIVE, false, false, Sibling.Store.WORKS);
+        shipping.siblings(List.of(silent));
+        assertEquals(List.of(false), told);
+        assertFalse(silent.isLive());
+    }
+
     /** Its journal may have lost the end of the log, whose numbers then go to other changes. */
     @Test
     void shouldCountNothingThatWasAcknowledgedBeforeARestart() {
