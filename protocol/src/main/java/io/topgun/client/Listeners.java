@@ -36,7 +36,7 @@ final class Listeners {
      * A future for one caller that ends as a shared one does, and whose callbacks hold up no other's. Not one that depends on it: that would
      * be kept until then, though it was cancelled. Called by one at a time.
      */
-    @SuppressWarnings("CollectionUndefinedEquality") // the very future is meant
+    @SuppressWarnings({"CollectionUndefinedEquality", "ReferenceEquality"}) // the very future is meant
     CompletableFuture<Void> await(CompletableFuture<Void> shared, Executor outside) {
         CompletableFuture<Void> wait = new CompletableFuture<>();
         waits.put(wait, shared);

@@ -46,7 +46,7 @@ final class SimulatedReplicas {
     /** A node: what its disk keeps, and the replica that runs on it, if one does. */
     final class Machine {
         final int index;
-        SimulatedJournal journal;
+        SimulatedJournal journal = SimulatedJournal.behind(0);
         long storeId;
         private long incarnation;
         private Incarnations incarnations = Incarnations.UNKNOWN;
