@@ -41,14 +41,15 @@ final class SteadyTime implements LongSupplier {
     public long getAsLong() {
         long now = nanos.getAsLong();
         long readAt = readAtNanos.get();
-        long aheadMs = wallMs.getAsLong() - TimeUnit.NANOSECONDS.toMillis(now);
+        long awakeMs = TimeUnit.NANOSECONDS.toMillis(now);
+        long aheadMs = wallMs.getAsLong() - awakeMs;
         // By each thread that sees it: none may take a machine that has just woken for one whose clock has stepped.
         boolean hasJumped = Math.abs(aheadMs - wallAheadMs) > JUMP_MS;
         if (hasJumped || (now - readAt > READ_EVERY_NANOS && readAtNanos.compareAndSet(readAt, now))) {
             suspendedMs = suspendedMs(suspendedMs);
             wallAheadMs = aheadMs;
         }
-        return awakeMs() + suspendedMs;
+        return awakeMs + suspendedMs;
     }
 
     private long awakeMs() {
