@@ -269,13 +269,13 @@ class ShippingTest {
         assertEquals(List.of(false), alone);
     }
 
-    /** It lacks what has changed again behind its position. */
+    /** Its heirs are not asked for what it has read since it began to hand over. */
     @Test
-    void shouldNotCountWhoIsInTheMidstOfAFirstReadingAsASecondDisk() {
-        List.of("k1", "k2", "k1").forEach(this::write);
-        List<Boolean> first = awaited(1);
-        follow(A, new LogPosition(STORE, INCARNATION, Cursor.at(2), false), true);
-        assertEquals(List.of(), first);
+    void shouldNotCountWhoHandsOverAsASecondDisk() {
+        write("k1");
+        List<Boolean> told = awaited(1);
+        shipping.follow(new Replication.Follow(A, at(1), false, 1_000, true), state, ReplicaState.LIVE);
+        assertEquals(List.of(), told);
     }
 
     @Test
