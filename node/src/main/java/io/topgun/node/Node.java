@@ -136,7 +136,8 @@ final class Node {
         port.keep(system.address().getPort().orElseThrow());
         vacancies = Vacancies.of(settings.cluster(), directory::latestRoster);
         readiness = new Readiness(directory, settings.cluster().replicas(), vacancies::awaited);
-        locks = Locks.of(system, directory, settings.dataDir().resolve("locks"), store.storeId());
+        locks = Locks.of(
+                system, directory, settings.dataDir().resolve("locks"), store.storeId(), readiness::isSettledOnce);
     }
 
     /**
@@ -276,10 +277,13 @@ final class Node {
     }
 
     private CompletionStage<Started> whenServing(InetSocketAddress http) {
+        // Not only once it is ready: its vote is needed while partitions wait, and a new node has to hear of the group
+        // before it is cut off.
+        CompletionStage<Void> votes = readiness.whenMember().thenCompose(member -> startLocks());
         return readiness
                 .whenSettled()
                 .thenRun(this::refuseTwin)
-                .thenCompose(settled -> startLocks())
+                .thenCompose(settled -> votes)
                 .thenCompose(started -> sources.whenWhole())
                 .thenApply(whole -> new Started(http, membership, whyNoWrites()));
     }
@@ -329,7 +333,7 @@ final class Node {
     }
 
     private CompletionStage<Void> startLocks() {
-        vitals.repeat(locks::watch, "voters", WATCH_EVERY, system.executionContext());
+        vitals.repeat(() -> locks.watch(directory::lockLogFailed), "voters", WATCH_EVERY, system.executionContext());
         return CompletableFuture.runAsync(locks::start, blocking());
     }
 

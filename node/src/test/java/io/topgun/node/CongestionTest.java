@@ -46,6 +46,7 @@ class CongestionTest {
                     Memory.UNKNOWN,
                     one.fault(),
                     0,
+                    false,
                     Replicas.NONE.with(0, LIVE).with(1, one.state())));
         }
         ClusterView view = new ClusterView(nodes.getFirst().id(), nodes);

@@ -125,7 +125,7 @@ class LeavingTest {
         // It says nothing before it has seen that the other stays, which takes longer than this shutdown waits.
         readiness.whenDispensable(1).toCompletableFuture().join();
         DistributedDirectory directory = DistributedDirectory.start(system, self, Roster.NONE);
-        Locks locks = Locks.of(system, directory, dir, self.storeId());
+        Locks locks = Locks.of(system, directory, dir, self.storeId(), () -> true);
         return new Leaving(directory, membership, readiness, locks);
     }
 }

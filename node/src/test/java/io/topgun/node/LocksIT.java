@@ -1,5 +1,6 @@
 package io.topgun.node;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,17 +13,21 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that decides about locks alone; {@link ClusterIT} has some that do so together. */
-@Timeout(180)
+/** Locks at real nodes; {@link ClusterIT} takes them under faults. */
+@Timeout(300)
 class LocksIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
     private final HttpClient http = HttpClient.newHttpClient();
 
     @TempDir
@@ -30,7 +35,11 @@ class LocksIT {
     private Path dir;
 
     private static HttpRequest.Builder request(NodeProcess node, String method, String resource) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/locks/" + resource))
+        return request(node.port(), method, resource);
+    }
+
+    private static HttpRequest.Builder request(int port, String method, String resource) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/locks/" + resource))
                 .method(method, HttpRequest.BodyPublishers.noBody());
     }
 
@@ -76,6 +85,64 @@ class LocksIT {
             assertEquals(204, send(request(node, "DELETE", "a?owner=ada")).statusCode());
             assertEquals(200, waiting.get(20, TimeUnit.SECONDS).statusCode());
             assertEquals(410, put(node, "a?owner=ada").statusCode());
+        }
+    }
+
+    /** A new node that did not would found a group of its own, were it cut off then. */
+    @Test
+    @Tag("slow")
+    void shouldTakePartWhilePartitionsWaitForAnotherNode() throws Exception {
+        int port = NodeProcess.freePort();
+        String two = "topgun.cluster.replicas = 2\n";
+        String onPort = two + "topgun.http.port = " + port;
+        String joining;
+        try (NodeProcess first = NodeProcess.startOnConfiguredPort(dir.resolve("1"), onPort)) {
+            joining = two + "topgun.cluster.seeds = [\"" + first.joinAddress() + "\"]";
+            try (NodeProcess second = NodeProcess.start(dir.resolve("2"), joining);
+                    NodeProcess third = NodeProcess.start(dir.resolve("3"), joining)) {
+                ClusterIT.awaitLive(2, first, second, third);
+                await().atMost(PATIENCE)
+                        .until(() -> put(first, "a?owner=ada&leaseMs=300000").statusCode() == 200);
+                try (NodeProcess fourth = NodeProcess.start(dir.resolve("4"), joining)) {
+                    await().atMost(PATIENCE).during(Duration.ofSeconds(3)).until(() -> isBalanced(fourth));
+                    Stream.of(first, second, third).forEach(NodeProcess::kill);
+                }
+            }
+        }
+        try (NodeProcess first = NodeProcess.startOnConfiguredPort(dir.resolve("1"), onPort);
+                NodeProcess second = NodeProcess.start(dir.resolve("2"), joining)) {
+            await().atMost(PATIENCE)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> send(request(port, "PUT", "a?owner=bob")).statusCode() == 409);
+            try (NodeProcess added = NodeProcess.start(dir.resolve("5"), joining)) {
+                await().atMost(PATIENCE).until(() -> Files.exists(dir.resolve("5/locks")));
+                Stream.of(first, second, added)
+                        .forEach(node -> assertFalse(node.output().contains("is ready")));
+            }
+        }
+    }
+
+    private static boolean isBalanced(NodeProcess fourth) throws IOException, InterruptedException {
+        return Pattern.compile("\\(asked\\): 1\\d\\d live")
+                .matcher(fourth.get("/status").body())
+                .find();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldTellWhenItCannotReadItsLog() throws Exception {
+        try (NodeProcess node = NodeProcess.start(dir, "")) {
+            assertEquals(200, put(node, "a?owner=ada").statusCode());
+        }
+        try (Stream<Path> files = Files.walk(dir.resolve("locks"))) {
+            Files.writeString(
+                    files.filter(file -> file.endsWith("log_inprogress_0"))
+                            .findAny()
+                            .orElseThrow(),
+                    "rot".repeat(99));
+        }
+        try (NodeProcess node = NodeProcess.start(dir, "")) {
+            await().atMost(PATIENCE).until(() -> node.get("/status").body().contains("; its log of locks has failed"));
         }
     }
 

@@ -75,6 +75,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited, Map
                     .append(replicasInWords(node))
                     .append(room.capacity(node) < Partitions.COUNT ? ", memory for " + room.capacity(node) : "")
                     .append(node.fault().isEmpty() ? "" : "; " + node.trouble())
+                    .append(node.hasLockLogFailed() ? "; its log of locks has failed" : "")
                     .append(failingLinksInWords(node))
                     .append('\n');
         }
@@ -206,6 +207,7 @@ public record ClusterStatus(ClusterView view, int replicas, Awaited awaited, Map
         json.writeBooleanField("full", node.isFull());
         json.writeNumberField("capacity", capacity);
         json.writeStringField("fault", node.fault());
+        json.writeBooleanField("lockLogFailed", node.hasLockLogFailed());
         String[] failing = failingLinks(node).stream().map(NodeId::address).toArray(String[]::new);
         json.writeFieldName("failingLinks");
         json.writeArray(failing, 0, failing.length);

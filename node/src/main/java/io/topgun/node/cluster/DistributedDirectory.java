@@ -120,6 +120,13 @@ public final class DistributedDirectory implements Directory {
         }
     }
 
+    /** Tells the cluster whether this node cannot read or write its log of locks, if that is news. */
+    public void lockLogFailed(boolean now) {
+        if (now != view().own().hasLockLogFailed()) {
+            change(self -> self.lockLogFailed(now));
+        }
+    }
+
     /** Tells the cluster its {@link NodeInfo#fault}. */
     public void fault(String why) {
         change(self -> self.fault(why));

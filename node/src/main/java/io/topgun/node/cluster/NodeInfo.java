@@ -15,6 +15,7 @@ import java.util.Objects;
  * @param isFull whether its memory has no room for more entries
  * @param fault why it takes no writes or is to be avoided, in words; empty while nothing is wrong
  * @param failedMs since when its store has taken nothing, by its clock, if that has failed; else 0
+ * @param hasLockLogFailed whether it cannot read or write its log of locks: a vote that it has, or is offered, is of no use
  */
 public record NodeInfo(
         NodeId id,
@@ -27,6 +28,7 @@ public record NodeInfo(
         Memory memory,
         String fault,
         long failedMs,
+        boolean hasLockLogFailed,
         Replicas replicas) {
 
     /** The fault of a node that may not answer for what is on its disk. Nodes know both by their words, also those of another version. */
@@ -47,7 +49,7 @@ public record NodeInfo(
             boolean isReachable,
             boolean isLeaving,
             Replicas replicas) {
-        this(id, storeId, incarnation, url, isReachable, isLeaving, false, Memory.UNKNOWN, "", 0, replicas);
+        this(id, storeId, incarnation, url, isReachable, isLeaving, false, Memory.UNKNOWN, "", 0, false, replicas);
     }
 
     /** Whether something is wrong with its disk or its clock. */
@@ -101,45 +103,141 @@ public record NodeInfo(
     /** The same with other replicas. */
     public NodeInfo with(Replicas changed) {
         return new NodeInfo(
-                id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, fault, failedMs, changed);
+                id,
+                storeId,
+                incarnation,
+                url,
+                isReachable,
+                isLeaving,
+                isFull,
+                memory,
+                fault,
+                failedMs,
+                hasLockLogFailed,
+                changed);
     }
 
     /** The same under another url. */
     NodeInfo with(String changed) {
         return new NodeInfo(
-                id, storeId, incarnation, changed, isReachable, isLeaving, isFull, memory, fault, failedMs, replicas);
+                id,
+                storeId,
+                incarnation,
+                changed,
+                isReachable,
+                isLeaving,
+                isFull,
+                memory,
+                fault,
+                failedMs,
+                hasLockLogFailed,
+                replicas);
     }
 
     /** The same with other news of its heap. */
     public NodeInfo with(Memory changed) {
         return new NodeInfo(
-                id, storeId, incarnation, url, isReachable, isLeaving, isFull, changed, fault, failedMs, replicas);
+                id,
+                storeId,
+                incarnation,
+                url,
+                isReachable,
+                isLeaving,
+                isFull,
+                changed,
+                fault,
+                failedMs,
+                hasLockLogFailed,
+                replicas);
     }
 
     /** The same when it hands over. */
     NodeInfo leaving() {
         return new NodeInfo(
-                id, storeId, incarnation, url, isReachable, true, isFull, memory, fault, failedMs, replicas);
+                id,
+                storeId,
+                incarnation,
+                url,
+                isReachable,
+                true,
+                isFull,
+                memory,
+                fault,
+                failedMs,
+                hasLockLogFailed,
+                replicas);
     }
 
     /** The same where its memory has no room, or has it again. */
     public NodeInfo full(boolean now) {
         return new NodeInfo(
-                id, storeId, incarnation, url, isReachable, isLeaving, now, memory, fault, failedMs, replicas);
+                id,
+                storeId,
+                incarnation,
+                url,
+                isReachable,
+                isLeaving,
+                now,
+                memory,
+                fault,
+                failedMs,
+                hasLockLogFailed,
+                replicas);
     }
 
     /** The same with another fault, or none. */
     public NodeInfo fault(String why) {
         return new NodeInfo(
-                id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, why, failedMs, replicas);
+                id,
+                storeId,
+                incarnation,
+                url,
+                isReachable,
+                isLeaving,
+                isFull,
+                memory,
+                why,
+                failedMs,
+                hasLockLogFailed,
+                replicas);
     }
 
     /** The same when its store has failed: nobody is to count on it until it is started again. */
     public NodeInfo failed(long atMs) {
-        return new NodeInfo(id, storeId, incarnation, url, isReachable, true, isFull, memory, fault, atMs, replicas);
+        return new NodeInfo(
+                id,
+                storeId,
+                incarnation,
+                url,
+                isReachable,
+                true,
+                isFull,
+                memory,
+                fault,
+                atMs,
+                hasLockLogFailed,
+                replicas);
+    }
+
+    /** The same where its log of locks has failed, or could be opened after all. */
+    public NodeInfo lockLogFailed(boolean now) {
+        return new NodeInfo(
+                id, storeId, incarnation, url, isReachable, isLeaving, isFull, memory, fault, failedMs, now, replicas);
     }
 
     NodeInfo reachable(boolean now) {
-        return new NodeInfo(id, storeId, incarnation, url, now, isLeaving, isFull, memory, fault, failedMs, replicas);
+        return new NodeInfo(
+                id,
+                storeId,
+                incarnation,
+                url,
+                now,
+                isLeaving,
+                isFull,
+                memory,
+                fault,
+                failedMs,
+                hasLockLogFailed,
+                replicas);
     }
 }

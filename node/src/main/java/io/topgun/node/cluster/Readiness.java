@@ -61,6 +61,11 @@ public final class Readiness {
         return when;
     }
 
+    /** Completes once this node is a member that has heard of all others, and none of them has its store. */
+    public CompletionStage<Void> whenMember() {
+        return when(view -> view.isComplete() && view.twin().isEmpty());
+    }
+
     /** Completes once this node is a member, every partition has its replicas, or {@linkplain #doWithFewerAfter two}, and those of this node are live. */
     public CompletionStage<Void> whenSettled() {
         return whenSettled;

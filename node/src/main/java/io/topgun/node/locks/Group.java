@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,7 @@ final class Group {
     private final long storeId;
     private final Directory directory;
     private final LockPost post;
-    private final Census census = new Census();
+    private final Census census;
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("locks-", 0).factory());
     private volatile long noChangeBeforeNanos = System.nanoTime();
@@ -52,7 +53,8 @@ final class Group {
     /** Of two changes of voters at a time the second fails, and has another one lead. Amid one the lead cannot be handed on. */
     private final Semaphore adjusting = new Semaphore(1);
 
-    Group(Path dir, long storeId, Directory directory, LockPost post) {
+    Group(Path dir, long storeId, Directory directory, LockPost post, BooleanSupplier hasServed) {
+        this.census = new Census(hasServed);
         this.seat = new Seat(dir, storeId, post);
         this.storeId = storeId;
         this.directory = directory;
@@ -63,6 +65,10 @@ final class Group {
     /** Empty until it takes part. */
     Optional<Raft> raft() {
         return seat.raft();
+    }
+
+    boolean hasLogFailed() {
+        return seat.hasLogFailed();
     }
 
     /** Takes part again in the group of which this node was when it ended. */
@@ -212,7 +218,7 @@ final class Group {
                     "A node has no vote, as it is in a group that nobody leads: DATA/locks/*/{}",
                     there.group().id());
         }
-        return isOne && !(there.hasLogFailed() && group.hasDecided());
+        return isOne;
     }
 
     /** Where this node decides, has those vote who should; to be called again and again. */
@@ -235,12 +241,10 @@ final class Group {
     int votersThere() {
         try {
             Optional<Raft> raft = seat.raft();
-            boolean takesPart = raft.isPresent()
-                    && raft.get().isAlive()
-                    && !raft.get().machine().hasLogFailed();
+            boolean takesPart = raft.isPresent() && raft.get().isAlive() && !seat.hasLogFailed();
             Set<Long> voters = takesPart ? raft.get().voters() : Set.of();
             return (int) directory.view().nodes().stream()
-                    .filter(node -> node.isReachable() && voters.contains(node.storeId()))
+                    .filter(node -> node.isReachable() && !node.hasLockLogFailed() && voters.contains(node.storeId()))
                     .count();
         } catch (IOException | RuntimeException e) {
             return 0; // it ends, or begins again

@@ -45,9 +45,8 @@ final class LockPost implements RaftPost.Peers {
      * In which group a node takes part.
      *
      * @param isLed whether somebody decides there: it may be left of those who have lost their disks
-     * @param hasLogFailed whether the node can write nothing there, and a vote that it is offered would only hold up the others
      */
-    record Part(Standing group, boolean isLed, boolean hasLogFailed) implements ClusterMessage {}
+    record Part(Standing group, boolean isLed) implements ClusterMessage {}
 
     /** The node of this store has begun to decide. Only a hint: who misses it finds that one by asking. */
     record Elected(UUID group, long leader) implements ClusterMessage {}

@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,11 +63,13 @@ public final class Locks {
      * Those of a cluster, in which this node takes part once it has started.
      *
      * @param dir for what this node has to remember; of each store it remembers something else
+     * @param hasServed whether this node has been ready; it founds no group before
      */
-    public static Locks of(ActorSystem<?> system, Directory directory, Path dir, long storeId) {
+    public static Locks of(
+            ActorSystem<?> system, Directory directory, Path dir, long storeId, BooleanSupplier hasServed) {
         LockPost post = new LockPost(system, directory);
         Path own = dir.resolve(Long.toHexString(storeId));
-        return new Locks(directory, post, new Group(own, storeId, directory, post), Files.exists(own));
+        return new Locks(directory, post, new Group(own, storeId, directory, post, hasServed), Files.exists(own));
     }
 
     /** Takes part from now on. No other node may have a copy of its store. */
@@ -107,8 +111,13 @@ public final class Locks {
                 : Optional.empty();
     }
 
-    /** To be called about once a second. */
-    public void watch() {
+    /**
+     * To be called about once a second.
+     *
+     * @param hasLogFailed told whether this node cannot read or write its log, which the others have to know
+     */
+    public void watch(Consumer<Boolean> hasLogFailed) {
+        hasLogFailed.accept(group.hasLogFailed());
         group.watch();
     }
 

@@ -31,6 +31,7 @@ final class Seat {
             Thread.ofPlatform().daemon().name("locks-invited").factory(),
             new ThreadPoolExecutor.DiscardOldestPolicy());
     private volatile Optional<Raft> raft = Optional.empty();
+    private volatile boolean isUnreadable;
     private long notBeforeNanos = System.nanoTime();
     private long pauseNanos = PAUSE_NANOS;
     /** Invitations come every second; that they fail is said once. */
@@ -55,6 +56,12 @@ final class Seat {
         return raft;
     }
 
+    /** Whether its log could not be opened at the last try, or takes nothing more. */
+    boolean hasLogFailed() {
+        return isUnreadable
+                || raft.filter(here -> here.machine().hasLogFailed()).isPresent();
+    }
+
     /** Whether the disk tells of a group, in which this node may not take part yet. */
     boolean isKept() throws IOException {
         return Standing.kept(dir).isPresent();
@@ -62,9 +69,16 @@ final class Seat {
 
     /** Takes part again in the group of which this node was when it ended, if any. */
     synchronized Optional<Raft> resume() throws IOException {
-        Optional<Standing> kept = raft.isEmpty() ? Standing.kept(dir) : Optional.empty();
-        if (kept.isPresent()) {
-            join(kept.get());
+        if (raft.isEmpty()) {
+            try {
+                Optional<Standing> kept = Standing.kept(dir);
+                if (kept.isPresent()) {
+                    join(kept.get());
+                }
+            } catch (IOException | RuntimeException e) {
+                isUnreadable = true;
+                throw e;
+            }
         }
         return raft;
     }
@@ -84,9 +98,11 @@ final class Seat {
             Raft joined = Raft.start(dir, storeId, group, post);
             joined.machine().whenElected(() -> post.tellElected(group.id(), storeId));
             raft = Optional.of(joined);
+            isUnreadable = false;
             pauseNanos = PAUSE_NANOS;
             return joined;
         } catch (IOException | RuntimeException e) {
+            isUnreadable = true;
             long pauseS = TimeUnit.NANOSECONDS.toSeconds(pauseNanos);
             LOG.warn("No part in locks for {} s, as {} cannot be opened: {}", pauseS, dir, e.toString());
             notBeforeNanos = System.nanoTime() + pauseNanos;
@@ -101,10 +117,7 @@ final class Seat {
             Standing taken = take(invited, votes);
             note(invited);
             isSilent = false;
-            return new LockPost.Part(
-                    taken,
-                    raft.isPresent() && raft.get().leader() != 0,
-                    raft.isPresent() && raft.get().machine().hasLogFailed());
+            return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
         } catch (IOException e) {
             if (!isSilent) {
                 LOG.warn("This node does not answer who decides about locks, because of {}: {}", dir, e.toString());

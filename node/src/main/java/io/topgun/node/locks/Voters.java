@@ -30,7 +30,7 @@ final class Voters {
                 staying(voters, view).map(NodeInfo::storeId).collect(Collectors.toCollection(LinkedHashSet::new));
         int staying = next.size();
         view.nodes().stream()
-                .filter(node -> !node.isLeaving() && node.isReachable() && !node.hangs())
+                .filter(node -> mayVote(node) && node.isReachable() && !node.hangs())
                 .map(NodeInfo::storeId)
                 .takeWhile(node -> next.size() < MAX)
                 .forEach(next::add);
@@ -56,12 +56,15 @@ final class Voters {
 
     /**
      * The first who should come or go on the way from one set of voters to another; nobody if only the leader is left to go. One at a time: so
-     * a majority of those from before knows of each change, whoever is lost meanwhile. First those who are gone: to agree on anything, a
+     * a majority of those from before knows of each change, whoever is lost meanwhile. First those who are gone, or whose log has failed: to agree on anything, a
      * majority has to be there. Of the rest first those with a fault: one whose store has failed may not agree to the going of another, and
      * that change would stand in the way of all else.
      */
     static Optional<Long> step(Set<Long> voters, Set<Long> wanted, long leader, ClusterView view) {
-        Set<Long> there = view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
+        Set<Long> there = view.nodes().stream()
+                .filter(node -> !node.hasLockLogFailed())
+                .map(NodeInfo::storeId)
+                .collect(Collectors.toSet());
         Predicate<Long> isSurplus = node -> !wanted.contains(node) && node != leader;
         return voters.stream()
                 .filter(isSurplus.and(node -> !there.contains(node)))
@@ -91,9 +94,13 @@ final class Voters {
                 .findFirst();
     }
 
-    /** Those who are there and do not leave. */
+    private static boolean mayVote(NodeInfo node) {
+        return !node.isLeaving() && !node.hasLockLogFailed();
+    }
+
+    /** Those who are there, with their logs, and do not leave. */
     private static Stream<NodeInfo> staying(Set<Long> voters, ClusterView view) {
-        return view.nodes().stream().filter(node -> !node.isLeaving() && voters.contains(node.storeId()));
+        return view.nodes().stream().filter(node -> mayVote(node) && voters.contains(node.storeId()));
     }
 
     /**

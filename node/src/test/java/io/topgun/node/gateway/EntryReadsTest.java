@@ -117,6 +117,7 @@ class EntryReadsTest {
                         Memory.UNKNOWN,
                         node.fault(),
                         failedMs,
+                        false,
                         replicas));
             }
         }

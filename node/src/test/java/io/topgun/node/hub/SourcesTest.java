@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class SourcesTest {
     private static NodeInfo node(String name, String fault) {
         Replicas replicas = Replicas.NONE.with(3, ReplicaState.LIVE);
-        return new NodeInfo(new NodeId(name, 1), 1, 1, "", true, false, false, Memory.UNKNOWN, fault, 0, replicas);
+        return new NodeInfo(
+                new NodeId(name, 1), 1, 1, "", true, false, false, Memory.UNKNOWN, fault, 0, false, replicas);
     }
 
     @Test

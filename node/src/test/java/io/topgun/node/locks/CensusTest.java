@@ -7,7 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class CensusTest {
-    private final Census census = new Census();
+    private final Census census = new Census(() -> true);
+
+    /** Behind a stop of all it waits for others, who may have begun a cluster of their own. */
+    @Test
+    void shouldBeNoMajorityBeforeItHasServed() {
+        assertFalse(new Census(() -> false).isMajority(cluster(1)));
+    }
 
     @Test
     void shouldBeNoMajorityAsAHalfUntilOneMoreIsBack() {

@@ -71,7 +71,7 @@ class GroupTest {
             String name = "node" + store;
             id = new NodeId(kit.system().address() + "/user/" + name, store);
             Directory directory = new GivenDirectory(this::view);
-            group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory));
+            group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory), () -> true);
             kit.spawn(nodeWith(Behaviors.receiveMessage(this::receive)), name);
         }
 
@@ -104,7 +104,13 @@ class GroupTest {
         }
 
         NodeInfo info() {
-            return new NodeInfo(id, id.uid(), 1, "", true, isLeaving, Replicas.NONE);
+            return new NodeInfo(id, id.uid(), 1, "", true, isLeaving, Replicas.NONE)
+                    .lockLogFailed(group.hasLogFailed());
+        }
+
+        void failLog() {
+            awake = new CompletableFuture<>();
+            group.raft().orElseThrow().machine().notifyLogFailed(new IOException("no room"), null);
         }
 
         void lose() {
@@ -183,13 +189,31 @@ class GroupTest {
     @Test
     void shouldGiveNoVoteToANodeWhoseLogHasFailed() {
         Member leader = leaderOf(4);
-        members.getLast().group.raft().orElseThrow().machine().notifyLogFailed(new IOException("no room"), null);
+        members.getLast().failLog();
         present().filter(member -> member != leader).findFirst().orElseThrow().lose();
         members.add(new Member(5));
         await().atMost(WITHIN).until(() -> {
             leader.group.watch();
             return leader.group.raft().orElseThrow().voters().contains(5L);
         });
+    }
+
+    @Test
+    void shouldGoOnGivingLocksWhenAVoterHasLeftBesideOneWhoseLogHasFailed() throws Exception {
+        Member leader = leaderOf(3);
+        others(leader).getFirst().failLog();
+        Member leaver = others(leader).getLast();
+        leaver.isLeaving = true;
+
+        CompletableFuture<Boolean> retired = leaver.retire();
+        await().atMost(WITHIN).until(() -> {
+            leader.group.watch();
+            return retired.isDone();
+        });
+
+        assertTrue(retired.get());
+        leaver.lose();
+        awaitLeader();
     }
 
     /** The leader invites every few seconds, for as long as the node is a member. */
@@ -201,7 +225,7 @@ class GroupTest {
         Files.delete(founders);
         assertEquals(0, new ProcessBuilder("mkfifo", founders + ".new").start().waitFor()); // nobody reads it
         Directory directory = new GivenDirectory(() -> new ClusterView(new NodeId("alone", 2), List.of()));
-        Group group = new Group(dir, 2, directory, new LockPost(kit.system(), directory));
+        Group group = new Group(dir, 2, directory, new LockPost(kit.system(), directory), () -> true);
         ActorRef<LockPost.Part> leader = kit.<LockPost.Part>createTestProbe().ref();
         long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
         for (int i = 0; i < 1_000; i++) {

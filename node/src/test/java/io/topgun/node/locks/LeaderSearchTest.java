@@ -49,7 +49,7 @@ class LeaderSearchTest {
     @Test
     void shouldNotWaitForASilentNodeOnceAnotherIsElected() throws Exception {
         Standing.found(Set.of(1L)).keep(dir.resolve("1"));
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1, () -> true);
         Stub silent = stub(2, Optional.empty());
         view = new ClusterView(self.id(), List.of(silent.node(), self));
         CompletableFuture<LockAnswer> answer = locks.ask(
@@ -71,7 +71,7 @@ class LeaderSearchTest {
         Stub leader = stub(2, Optional.of(new LockAnswer.Held(2)));
         Stub foreign = stub(3, Optional.of(new LockAnswer.Held(3)));
         view = new ClusterView(self.id(), List.of(leader.node(), foreign.node(), self));
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1, () -> true);
         locks.start();
 
         locks.receive(new LockPost.Elected(founded(2, 3).id(), 3));
@@ -87,7 +87,7 @@ class LeaderSearchTest {
         Stub voteless = stub(2, Optional.of(new LockAnswer.Elsewhere(0)));
         Stub leader = stub(3, Optional.of(new LockAnswer.Held(1)));
         view = new ClusterView(self.id(), List.of(voteless.node(), leader.node(), self));
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1, () -> true);
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
         voteless.asked().receiveMessage(ANSWER_WITHIN);
 

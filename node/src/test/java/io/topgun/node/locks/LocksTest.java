@@ -106,22 +106,24 @@ class LocksTest {
         Group unasked = group(dir.resolve("none"));
         assertTrue(unasked.retire(0).toCompletableFuture().join());
 
-        Locks locks = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId());
+        Locks locks = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId(), () -> true);
         locks.start();
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
         directory.view = new ClusterView(
                 self.id(), List.of(node(self.id().address(), 1, true), node("pekko://silent@127.0.0.1:1", 2, false)));
         assertFalse(locks.retire().toCompletableFuture().join());
 
-        Locks notStarted = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId());
+        Locks notStarted = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId(), () -> true);
         assertFalse(notStarted.retire().toCompletableFuture().join());
     }
 
     @Test
     void shouldNotBeReadyUntilItTakesPartWhenItDidBefore() throws IOException {
-        assertEquals(Optional.empty(), Locks.of(kit.system(), directory, dir, 1).whyNotReady());
+        assertEquals(
+                Optional.empty(),
+                Locks.of(kit.system(), directory, dir, 1, () -> true).whyNotReady());
         Standing.found(Set.of(1L)).keep(dir.resolve("1"));
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1, () -> true);
         assertTrue(locks.whyNotReady().isPresent());
 
         locks.start();
@@ -133,7 +135,7 @@ class LocksTest {
     @Test
     void shouldSendWhoAsksOnAtOnceBeforeItHasJoined() {
         directory.view = new ClusterView(self.id(), List.of(self), false);
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1, () -> true);
 
         assertInstanceOf(LockAnswer.Unknown.class, acquire(locks, "a").getNow(new LockAnswer.Lost()));
     }
@@ -141,7 +143,7 @@ class LocksTest {
     /** That one is a member before it has told of itself, and may die just then. */
     @Test
     void shouldGoOnDecidingAloneWhileAnotherNodeJoins() {
-        Locks locks = Locks.of(kit.system(), directory, dir, 1);
+        Locks locks = Locks.of(kit.system(), directory, dir, 1, () -> true);
         locks.start();
         assertInstanceOf(LockAnswer.Held.class, acquire(locks, "a").join());
 
@@ -171,7 +173,7 @@ class LocksTest {
         post.open(voteless::receive);
         invite(voteless, founded(2, 2).decided());
         founded(1, 4).keep(dir.resolve("inviting"));
-        Group inviting = new Group(dir.resolve("inviting"), 3, directory, post);
+        Group inviting = new Group(dir.resolve("inviting"), 3, directory, post, () -> true);
         directory.othersAre(node(self.id().address(), 3, false));
 
         assertInstanceOf(LockAnswer.Unknown.class, ask(inviting, "me"));
@@ -284,7 +286,7 @@ class LocksTest {
         LockPost post = new LockPost(kit.system(), directory);
         post.open(other::receive);
         directory.view = new ClusterView(self.id(), List.of(node(self.id().address(), 3, false), self));
-        return new Group(dir.resolve("leader"), 3, directory, post);
+        return new Group(dir.resolve("leader"), 3, directory, post, () -> true);
     }
 
     private LockAnswer ask(Group group, String owner) {
@@ -312,7 +314,7 @@ class LocksTest {
     }
 
     private Group group(Path own) {
-        return new Group(own, self.storeId(), directory, new LockPost(kit.system(), directory));
+        return new Group(own, self.storeId(), directory, new LockPost(kit.system(), directory), () -> true);
     }
 
     /** Gives the group in which it is then. */
@@ -335,7 +337,7 @@ class LocksTest {
     /** Who was given up may be the other half, and found a group there. */
     @Test
     void shouldGiveNoLockAsHalfOfAClusterAndSaySoOnce() {
-        Locks locks = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId());
+        Locks locks = Locks.of(kit.system(), directory, dir.resolve("locks"), self.storeId(), () -> true);
         locks.start();
         directory.othersAre(node("pekko://other", 2, false));
         directory.othersAre();

@@ -35,7 +35,7 @@ class VotersTest {
 
     private static NodeInfo faulty(long store, boolean isLeaving, String fault) {
         NodeId id = node(store, true, false).id();
-        return new NodeInfo(id, store, 1, "", true, isLeaving, false, Memory.UNKNOWN, fault, 0, Replicas.NONE);
+        return new NodeInfo(id, store, 1, "", true, isLeaving, false, Memory.UNKNOWN, fault, 0, false, Replicas.NONE);
     }
 
     /** Nodes by the numbers of their stores; those below zero are about to leave. */
@@ -164,6 +164,26 @@ class VotersTest {
     }
 
     /** The one that is gone would not get it back. */
+    @Test
+    void shouldTakeAVoterWhoseLogHasFailedForGone() {
+        Set<Long> voters = Set.of(1L, 2L, 3L);
+        assertEquals(Optional.empty(), Voters.next(voters, secondWithoutLog(1, 2, 3)));
+        assertEquals(set(1L, 3L, 4L), Voters.next(voters, secondWithoutLog(1, 2, 3, 4)));
+        assertEquals(Optional.of(2L), Voters.step(voters, Set.of(1L, 3L, 4L), 1, secondWithoutLog(1, 2, 3, 4)));
+        assertEquals(List.of(1L, 3L), Voters.heirs(voters, secondWithoutLog(1, 2, 3), Map.of()));
+        assertFalse(Voters.areEnough(voters, secondWithoutLog(1, 2, -3)));
+        assertFalse(Voters.areEnough(voters, secondWithoutLog(-1, 2, -3)));
+    }
+
+    private static ClusterView secondWithoutLog(long... stores) {
+        ClusterView view = cluster(stores);
+        return new ClusterView(
+                view.self(),
+                view.nodes().stream()
+                        .map(node -> node.lockLogFailed(node.storeId() == 2))
+                        .toList());
+    }
+
     @Test
     void shouldGiveNoVoteToANodeWhoseDiskHangs() {
         List<NodeInfo> nodes = List.of(node(1, true, false), node(2, true, false), faulty(3, false, NodeInfo.HANGS));

@@ -57,7 +57,8 @@ class FailedStoresTest {
         NodeInfo info() {
             Replicas all = new Replicas(String.valueOf(letter()).repeat(Partitions.COUNT));
             NodeId id = new NodeId("node-" + number, 1);
-            return new NodeInfo(id, storeId, 1, "", true, failedMs > 0, false, Memory.UNKNOWN, "", failedMs, all);
+            return new NodeInfo(
+                    id, storeId, 1, "", true, failedMs > 0, false, Memory.UNKNOWN, "", failedMs, false, all);
         }
 
         void look(List<NodeInfo> nodes) {

@@ -72,7 +72,8 @@ class MemoryPlacementTest {
             NodeId id = new NodeId(SeenNodes.address(number), 1);
             Memory memory = new Memory(usableBytes, slots.isEmpty() && held == 0 ? 0 : replicaBytes, held);
             String fault = hasFailed ? "no space left" : "";
-            return new NodeInfo(id, number, 1, "", true, hasFailed, false, memory, fault, 0, new Replicas(letters));
+            return new NodeInfo(
+                    id, number, 1, "", true, hasFailed, false, memory, fault, 0, false, new Replicas(letters));
         }
 
         ReplicaState state(int partition) {
