@@ -20,6 +20,7 @@ import { areSame, byStamp } from './stamped.ts';
 import { UnreadFields } from './unread-fields.ts';
 import type { Value } from './value.ts';
 import { mergeValues, pruneValue, type ValueCell, valueCell } from './value-cell.ts';
+import { compareValues } from './value-order.ts';
 
 /*
  * The state-based delta CRDTs of PROTOCOL section 3: what all kinds have in common. Cells are never
@@ -104,7 +105,8 @@ export function isVisible(cell: Cell, nowMs: number): boolean {
  */
 export function isSameView(before: Cell, after: Cell): boolean {
   if (before.kind === 'value' && after.kind === 'value') {
-    return compareStamps(before, after) === 0;
+    // A replica that makes a value of an object keeps the stamp.
+    return !(compareStamps(before, after) || compareValues(before.value, after.value));
   }
   if (before.kind === 'fields' && after.kind === 'fields') {
     if (!areSame(before.names, after.names) || !areSame(before.values, after.values)) return false;

@@ -126,7 +126,7 @@ export const storeId: Element<string> = {
   read: (reader) => {
     const id = reader.bytes();
     if (id.length !== 8) throw malformed('a wrong length');
-    return Array.from(id, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    return [...id].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   },
 };
 

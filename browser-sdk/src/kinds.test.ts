@@ -111,6 +111,16 @@ describe('a client takes, from whatever the server sends,', () => {
     }
   });
 
+  it('a greater value of the same stamp, as a replica makes of an object, and tells of it', () => {
+    const [value] = CELLS as [Cell & { kind: 'value' }];
+    replica.confirm(PARTITION, KEY, value);
+    const told: unknown[] = [];
+    replica.listeners.subscribe(({ changes }) => told.push(...changes));
+    replica.confirm(PARTITION, KEY, { ...value, value: 2 });
+    replica.notify();
+    expect(told).toEqual([{ key: KEY, value: 2 }]);
+  });
+
   it.each(PAIRS)('%s, when it repairs', async (_, winner, loser) => {
     replica.confirm(PARTITION, KEY, loser);
     const server = new GridSlice(MAP, PARTITION, [[KEY, winner]]);

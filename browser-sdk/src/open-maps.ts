@@ -168,9 +168,9 @@ export class OpenMaps {
     for (const op of sender.outbox.all())
       if (isTouch(op.cell) && replica.lift(op.key, op)) replica.addPending(op.key, op);
     replica.setStatus('local');
-    if (this.#replicas.get(replica.name) !== replica) return;
     const siblings = this.of(replica.map);
-    sender.strays.join(siblings);
+    sender.strays.join(siblings); // they may have waited for this one, released or not
+    if (this.#replicas.get(replica.name) !== replica) return;
     for (const sibling of siblings) sibling.rebase(replica);
     subscriptions.add(replica);
     queueMicrotask(() => this.releaseSent([replica.name])); // behind the writes that have waited for this

@@ -157,6 +157,23 @@ describe('tabs of one browser', () => {
     },
   );
 
+  it('take back such a write beside a selection that is refused', async () => {
+    peer.script = (message) =>
+      message.type === 'SUBSCRIBE' && message.maps[0] !== 'numbers'
+        ? [{ type: 'ERROR', code: 'FORBIDDEN', text: '', about: message.subId }]
+        : null;
+    const tab = await live(openTab());
+    const numbers = tab.getMap<number>('numbers');
+    const refused = tab.getMap<{ a: number }>('numbers', { where: { a: 1 } });
+    await until('both are answered', () => numbers.status === 'synced' && !!refused.error);
+    const other = new BroadcastChannel(`topgun ${peer.url}  1`);
+    onTestFinished(() => other.close());
+    const shown = new Promise((resolve) => numbers.subscribe(resolve));
+    other.postMessage({ isNew: false, ops: [writeOfAnother('a', 1)], settled: [] });
+    await shown;
+    await until('it is taken back', () => !numbers.has('a'), 10_000);
+  });
+
   it('show such a write on while their map is not synced, as the server may have it', async () => {
     peer.script = (message) =>
       message.type === 'SUBSCRIBE' && message.maps[0] === 'late' ? [] : null;

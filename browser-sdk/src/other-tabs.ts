@@ -121,7 +121,7 @@ export class OtherTabs {
     }
     // Only then has the server told what it has taken.
     const isTold = (op: PendingOp): boolean =>
-      this.#settings.replicasOf(op.map).every((replica) => replica.status === 'synced');
+      !this.#settings.replicasOf(op.map).some((replica) => replica.isBehind());
     this.#takeBack([...ops.values()].filter(isTold).map((op) => op.name));
   }
 
@@ -167,8 +167,8 @@ export class OtherTabs {
 
   #show(stored: StoredOp): void {
     const { clock, limits, replicasOf } = this.#settings;
-    const key = keyOf(stored);
     const op = pendingOf(stored, 0);
+    const key = keyOf(stored);
     // What was stamped anew while it waited to be stored is told twice at once.
     if ('ok' in op || this.#shown.has(key)) return;
     this.#shown.set(key, op);

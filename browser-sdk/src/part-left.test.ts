@@ -3,6 +3,7 @@ import { DONE, MILK, set, stampAt, update } from '../test/support/cards.ts';
 import { haltElapsed } from '../test/support/elapsed.ts';
 import type { Cell } from './cell.ts';
 import { setDelta, touchDelta } from './delta.ts';
+import { TopGunError } from './error.ts';
 import { join } from './join.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
@@ -59,6 +60,16 @@ it('a selection is saved with its position again once the server has had the tim
   replica.expire();
   expect(dirtyOf(replica)).toEqual([own]);
   expect(replica.kept(own).position).toBe(position);
+});
+
+it('a selection that is refused does not keep what is written to its map', () => {
+  const pass = haltElapsed();
+  const replica = newTodo();
+  replica.setStatus('local', new TopGunError('TOO_MANY', ''));
+  replica.take('own', set(1, MILK));
+  pass(60_000);
+  replica.expire();
+  expect(replica.get('own')).toBeUndefined();
 });
 
 describe('a selection beside another', () => {

@@ -73,6 +73,11 @@ export class Replica {
     this.#onTouched = onTouched;
   }
 
+  /** Whether the server has more to tell; of one that it has refused it tells nothing. */
+  isBehind(): boolean {
+    return this.status !== 'synced' && !this.error;
+  }
+
   /** The cell as this client sees it, pending writes included. Of a selection also one that is not selected, if it is known. */
   cell(key: string): Cell | undefined {
     const cell = this.#cellIn(partitionOf(key), key);
@@ -257,7 +262,7 @@ export class Replica {
       this.size += this.expiries.has(key) ? 1 : -1;
       this.#touch(key);
     }
-    for (const key of this.#untold.take(this.status !== 'synced', this.lags)) {
+    for (const key of this.#untold.take(this.isBehind(), this.lags)) {
       if (this.#untold.keptIn.delete(partitionOf(key))) this.dirty[partitionOf(key)] = true;
       this.refresh(key);
     }
@@ -266,7 +271,7 @@ export class Replica {
   /** Tells the listeners what happened since the last time. */
   notify(): void {
     if (!this.#changed.size && !this.#statusChanged) return;
-    const changes = Array.from(this.#changed, (key) => ({ key, value: this.get(key) }));
+    const changes = [...this.#changed].map((key) => ({ key, value: this.get(key) }));
     this.#changed.clear();
     this.#statusChanged = false;
     this.listeners.tell({ changes, status: this.status });

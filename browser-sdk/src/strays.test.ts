@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, live } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import type { Client, LiveMap } from './api.ts';
+import { Deferred } from './deferred.ts';
 import { MemoryStore } from './memory-store.ts';
 
 const DAY = 86_400_000;
@@ -37,6 +38,23 @@ describe('what the server has taken of a map that was let go of', () => {
     await client.close();
     const keys = await keysIn(storage);
     expect([keys.length, keys[0]]).toEqual([5_000, 'k10']);
+  });
+
+  it('is shown though a selection that it waited for is released before it has loaded', async () => {
+    const storage = new MemoryStore();
+    const client = await live(connect({ storage }));
+    await (await released(client)).set('a', 1).server;
+    client.connection.pause();
+    const [read, slow] = [storage.readMap.bind(storage), new Deferred()];
+    storage.readMap = (name) =>
+      name === 'numbers' ? read(name) : slow.promise.then(() => read(name));
+    const numbers = client.getMap('numbers');
+    const selection = client.getMap<{ a: number }>('numbers', { where: { a: 1 } });
+    await numbers.loaded;
+    client.release(selection.name);
+    await until('it is let go of', () => !client.release(selection.name));
+    slow.resolve();
+    await until('it is shown', () => numbers.get('a') === 1);
   });
 
   it.each([

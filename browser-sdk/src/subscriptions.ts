@@ -96,7 +96,7 @@ export class Subscriptions {
     this.#onLag(false);
     this.#receding.resume();
     this.#stores.clear();
-    const messages = Array.from(this.#subscriptions.values(), subscribe);
+    const messages = [...this.#subscriptions.values()].map(subscribe);
     const perFrame = Math.max(1, frameBytesMax / SUBSCRIBE_BYTES_MAX);
     while (messages.length > 0) this.#send(messages.splice(0, perFrame));
   }
@@ -280,9 +280,9 @@ export class Subscriptions {
       this.#send([subscribe(subscription)]);
       return;
     }
-    const isNews = replica.error?.code !== message.code;
+    if (replica.error?.code !== message.code)
+      warn(`${replica.name} is not served: ${message.code}: ${message.text}`);
     replica.setStatus('local', new TopGunError(message.code, message.text));
-    if (isNews) warn(`${replica.name} is not served: ${message.code}: ${message.text}`);
   }
 
   #merge(partition: number, block: Block, position: Position): void {
