@@ -105,14 +105,18 @@ final class Importer {
         this.progress = progress;
         this.patience = start.patience();
         this.overload = start.overload();
-        this.level = welcome.highestLevel();
-        this.lowest = level;
         this.rows =
                 new RowReader(file.unpacked(), welcome.limits(), options.key().isEmpty());
         Optional<ResumeState> earlier = ResumeState.load(stateFile);
         this.stamps = earlier.isPresent() ? Stamps.KEPT : Stamps.NEW;
         this.state = earlier.orElseGet(() -> newState(welcome.serverMs())).at(welcome.nodeId(), welcome.limits());
+        this.level = welcome.highestLevel();
+        this.lowest = lower(level, state.level());
         state.save(stateFile);
+    }
+
+    private static Level lower(Level one, Level other) {
+        return one.compareTo(other) < 0 ? one : other;
     }
 
     private ResumeState newState(long serverMs) {
@@ -121,7 +125,8 @@ final class Importer {
                 uplink.writer(),
                 welcome.nodeId(),
                 welcome.limits().toString(),
-                0);
+                0,
+                Level.REPLICATED);
     }
 
     /**
@@ -144,7 +149,7 @@ final class Importer {
      * Imports everything.
      *
      * @throws ProtocolException if the node does not take what we send
-     * @throws IOException if the file cannot be read, or no node answers or takes a row for too long
+     * @throws IOException if the file cannot be read or is still being written, or no node answers or takes a row for too long
      */
     End run() throws IOException, InterruptedException {
         long resumedFrom = state.rows();
@@ -153,10 +158,13 @@ final class Importer {
             if (again.isPresent()) {
                 welcome = again.get();
                 if (!state.at(welcome.nodeId(), welcome.limits()).equals(state)) {
+                    if (stamps == Stamps.NEW) {
+                        Files.deleteIfExists(stateFile); // no node has shown that the clock of that greeting was right
+                    }
                     return new Again(welcome, rowsDone);
                 }
                 level = welcome.highestLevel();
-                lowest = level.compareTo(lowest) < 0 ? level : lowest;
+                lowest = lower(level, lowest);
                 window.unsendAll();
             }
             fill();
@@ -173,6 +181,9 @@ final class Importer {
             progress.show(nextRow - window.size(), file.read(), note());
         }
         Files.deleteIfExists(stateFile);
+        if (file.hasChangedSize()) {
+            throw new IOException(options.file() + " was still being written: rows may be missing");
+        }
         return new Outcome(nextRow, resumedFrom, rejected, seen.isFull(), lowest);
     }
 
@@ -293,7 +304,7 @@ final class Importer {
         long now = System.nanoTime();
         long done = Math.max(state.rows(), Math.min(refusedRow, window.firstOpen(nextRow)));
         if (stamps == Stamps.KEPT && now - savedNanos > SAVE_EVERY_NANOS && done > state.rows()) {
-            state = state.withRows(done);
+            state = state.withRows(done, lowest);
             state.save(stateFile);
             savedNanos = now;
         }

@@ -2,6 +2,7 @@ package io.topgun.node.imports;
 
 import io.topgun.crdt.Stamp;
 import io.topgun.node.files.WholeFile;
+import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,8 +20,9 @@ import java.util.Properties;
  * @param nodeId node that has persisted the rows
  * @param limits of that node, as text: rows that are beyond them count as done
  * @param rows how many rows from the start are done with
+ * @param level the lowest at which one of these was taken for done
  */
-record ResumeState(long baseTime, String writer, String nodeId, String limits, long rows) {
+record ResumeState(long baseTime, String writer, String nodeId, String limits, long rows, Level level) {
 
     ResumeState {
         if (!Stamp.isWriter(writer) || rows < 0) {
@@ -32,14 +34,14 @@ record ResumeState(long baseTime, String writer, String nodeId, String limits, l
         return new Stamp(baseTime + row, writer);
     }
 
-    ResumeState withRows(long done) {
-        return new ResumeState(baseTime, writer, nodeId, limits, done);
+    ResumeState withRows(long done, Level lowest) {
+        return new ResumeState(baseTime, writer, nodeId, limits, done, lowest);
     }
 
     /** The state to go on with at this node: another one may not have what the first one persisted, and other limits may let in what was left out. */
     ResumeState at(String node, Limits now) {
         boolean isSame = nodeId.equals(node) && limits.equals(now.toString());
-        return isSame ? this : new ResumeState(baseTime, writer, node, now.toString(), 0);
+        return isSame ? this : new ResumeState(baseTime, writer, node, now.toString(), 0, Level.REPLICATED);
     }
 
     /** The state in a file; empty if there is none, or none that can be read. */
@@ -55,7 +57,8 @@ record ResumeState(long baseTime, String writer, String nodeId, String limits, l
                     text.getProperty("writer", ""),
                     text.getProperty("nodeId", ""),
                     text.getProperty("limits", ""),
-                    Long.parseLong(text.getProperty("rows", ""))));
+                    Long.parseLong(text.getProperty("rows", "")),
+                    Level.valueOf(text.getProperty("level", "PERSISTED"))));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // a new import with new stamps is always right
         }
@@ -69,6 +72,7 @@ record ResumeState(long baseTime, String writer, String nodeId, String limits, l
         text.setProperty("nodeId", nodeId);
         text.setProperty("limits", limits);
         text.setProperty("rows", Long.toString(rows));
+        text.setProperty("level", level.name());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         text.store(bytes, "Where a TopGun import goes on");
         try {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
+import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Rejection;
 import io.topgun.protocol.Run;
@@ -16,9 +17,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,9 +39,70 @@ class ImporterTest {
     /** One run, from the greeting of a node to that of another. */
     private static Importer.Again run(ImportOptions options, Uplink uplink, Importer.Start start)
             throws IOException, InterruptedException {
-        try (RowFile file = new RowFile(options.file());
-                Progress progress = new Progress(System.out, false, () -> 0, file.size())) {
-            return assertInstanceOf(Importer.Again.class, new Importer(options, file, uplink, progress, start).run());
+        try (RowFile file = new RowFile(options.file())) {
+            return assertInstanceOf(Importer.Again.class, run(options, file, uplink, start));
+        }
+    }
+
+    private static Importer.End run(ImportOptions options, RowFile file, Uplink uplink, Importer.Start start)
+            throws IOException, InterruptedException {
+        try (Progress progress = new Progress(System.out, false, () -> 0, file.size())) {
+            return new Importer(options, file, uplink, progress, start).run();
+        }
+    }
+
+    /** Of one row. */
+    private static ImportOptions options(Path dir, SendingOnNode node) throws IOException {
+        Path rows = Files.writeString(dir.resolve("rows.json"), "{\"id\":\"k\"}\n");
+        return ImportOptions.parse(List.of(rows.toString(), "m", "--key", "id", "--url", node.url()), Map.of());
+    }
+
+    /** Its clock may be behind: the rows would then replace nothing. */
+    @Test
+    @Timeout(20)
+    void shouldNotStampByTheGreetingOfANodeThatSendsItOnWithoutAnAnswer(@TempDir Path dir) throws Exception {
+        try (SendingOnNode balancer = new SendingOnNode("a", "b")) {
+            balancer.tell();
+            ImportOptions options = options(dir, balancer);
+            try (Uplink uplink = new Uplink(options.url(), options.token(), "import")) {
+                Importer.Start start = start(options, uplink);
+                run(options, uplink, start);
+                assertEquals(Optional.empty(), ResumeState.load(start.stateFile()));
+            }
+        }
+    }
+
+    @Test
+    @Timeout(20)
+    void shouldTellTheLevelOfRowsThatAnEarlierRunHasImported(@TempDir Path dir) throws Exception {
+        try (SendingOnNode node = new SendingOnNode("a")) {
+            node.tell();
+            ImportOptions options = options(dir, node);
+            try (Uplink uplink = new Uplink(options.url(), options.token(), "import");
+                    RowFile file = new RowFile(options.file())) {
+                Importer.Start start = start(options, uplink);
+                new ResumeState(1, "w", "a", Limits.defaults().toString(), 1, Level.PERSISTED).save(start.stateFile());
+                Importer.End end = run(options, file, uplink, start);
+                assertEquals(
+                        Level.PERSISTED,
+                        assertInstanceOf(Importer.Outcome.class, end).level());
+            }
+        }
+    }
+
+    @Test
+    @Timeout(20)
+    void shouldNotSayThatAllIsImportedOfAFileThatIsStillBeingWritten(@TempDir Path dir) throws Exception {
+        try (SendingOnNode node = new SendingOnNode("a")) {
+            node.tell(new Message.Ack(Level.REPLICATED, List.of(new Run(0, 1)), List.of(), 0));
+            ImportOptions options = options(dir, node);
+            try (Uplink uplink = new Uplink(options.url(), options.token(), "import");
+                    RowFile file = new RowFile(options.file())) {
+                Files.writeString(options.file(), "\n", StandardOpenOption.APPEND);
+                IOException end =
+                        assertThrows(IOException.class, () -> run(options, file, uplink, start(options, uplink)));
+                assertTrue(String.valueOf(end.getMessage()).contains("still being written"), end::toString);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.topgun.crdt.Stamp;
+import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ResumeStateTest {
     private static final ResumeState STATE = new ResumeState(
-            Stamp.time(1_000, 65_535), "w1", "node-a", Limits.defaults().toString(), 42);
+            Stamp.time(1_000, 65_535), "w1", "node-a", Limits.defaults().toString(), 42, Level.PERSISTED);
 
     @TempDir
     Path directory;
@@ -27,8 +28,8 @@ class ResumeStateTest {
         assertEquals(Optional.empty(), ResumeState.load(file));
         STATE.save(file);
         assertEquals(Optional.of(STATE), ResumeState.load(file));
-        STATE.withRows(43).save(file);
-        assertEquals(Optional.of(STATE.withRows(43)), ResumeState.load(file));
+        STATE.withRows(43, Level.APPLIED).save(file);
+        assertEquals(Optional.of(STATE.withRows(43, Level.APPLIED)), ResumeState.load(file));
     }
 
     @Test
@@ -47,7 +48,7 @@ class ResumeStateTest {
     @Test
     void shouldGiveARowTheSameStampInEveryRun() {
         assertEquals(Stamp.of(1_000, 65_535, "w1"), STATE.stampOf(0));
-        assertEquals(Stamp.of(1_001, 0, "w1"), STATE.withRows(99).stampOf(1));
+        assertEquals(Stamp.of(1_001, 0, "w1"), STATE.withRows(99, Level.APPLIED).stampOf(1));
     }
 
     @Test
@@ -55,6 +56,7 @@ class ResumeStateTest {
         assertEquals(STATE, STATE.at("node-a", Limits.defaults()));
         ResumeState elsewhere = STATE.at("node-b", Limits.defaults());
         assertEquals(0, elsewhere.rows());
+        assertEquals(Level.REPLICATED, elsewhere.level());
         assertEquals(STATE.stampOf(7), elsewhere.stampOf(7));
     }
 
