@@ -147,7 +147,7 @@ public record NodeSettings(
         String pageDir = http.getString("page-dir");
         NodeSettings settings = new NodeSettings(
                 config,
-                Path.of(config.getString("topgun.data-dir")),
+                dataDir(config.getString("topgun.data-dir")),
                 heapUsedMax(config),
                 http.getString("host"),
                 port(http, "topgun.http.port"),
@@ -162,6 +162,14 @@ public record NodeSettings(
         settings.checkRoomForAFrame("topgun.gateway.submit-ops-max");
         checkPublicUrl(http.getString("public-url"));
         return settings;
+    }
+
+    /** As from a variable that is not set: the store would be {@code /store}, beside the volume. */
+    private static Path dataDir(String path) {
+        if (path.isBlank()) {
+            throw new SettingsException("Invalid setting: topgun.data-dir is empty");
+        }
+        return Path.of(path);
     }
 
     /** Else it would be refused as often as it is sent. */

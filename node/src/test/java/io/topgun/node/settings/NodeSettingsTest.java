@@ -70,6 +70,7 @@ class NodeSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "topgun.data-dir = \"\"",
                 "topgun.http.port = many",
                 "topgun.http.port = 65536",
                 "topgun.http.port = -1",
