@@ -43,12 +43,12 @@ final class SigningKeys {
     private final LongSupplier nowMs;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("signing-keys").factory());
-    /** Names of keys that are not there, and when each was first asked for. */
-    private final Map<String, Long> missing = new LinkedHashMap<>() {
+    /** Keys that are not there, and when each was first asked for; by the hashes of their names, which a stranger may make long. */
+    private final Map<Integer, Long> missing = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Integer, Long> eldest) {
             return size() > MISSING_MAX;
         }
     };
@@ -153,7 +153,9 @@ final class SigningKeys {
     /** When a missing key was first named. Forgotten is what was long ago: it may have been published since. */
     private long firstMs(String id) {
         return missing.merge(
-                id, nowMs.getAsLong(), (first, again) -> again - first >= FORGOTTEN_AFTER.toMillis() ? again : first);
+                id.hashCode(),
+                nowMs.getAsLong(),
+                (first, again) -> again - first >= FORGOTTEN_AFTER.toMillis() ? again : first);
     }
 
     /** Reads them anew; who has some keeps them if that fails. */
