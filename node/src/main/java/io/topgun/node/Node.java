@@ -51,7 +51,6 @@ import io.topgun.node.placement.SlotKeeper;
 import io.topgun.node.placement.Vacancies;
 import io.topgun.node.settings.ClusterSettings;
 import io.topgun.node.settings.NodeSettings;
-import io.topgun.node.settings.SettingsException;
 import io.topgun.node.vitals.Vitals;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import io.topgun.protocol.Level;
@@ -276,15 +275,13 @@ final class Node {
                 .addTo(CoordinatedShutdown.get(system), settings.cluster().leaveTimeout());
     }
 
+    /** Locks first: a vote is needed while partitions wait, and a new node has to hear of the group before it is cut off. */
     private CompletionStage<Started> whenServing(InetSocketAddress http) {
-        // Not only once it is ready: its vote is needed while partitions wait, and a new node has to hear of the group
-        // before it is cut off.
-        CompletionStage<Void> votes = readiness.whenMember().thenCompose(member -> startLocks());
         return readiness
-                .whenSettled()
-                .thenRun(this::refuseTwin)
-                .thenCompose(settled -> votes)
-                .thenCompose(started -> sources.whenWhole())
+                .whenOnlyOfItsStore()
+                .thenCompose(only -> startLocks())
+                .thenCompose(started -> readiness.whenSettled())
+                .thenCompose(settled -> sources.whenWhole())
                 .thenApply(whole -> new Started(http, membership, whyNoWrites()));
     }
 
@@ -339,16 +336,6 @@ final class Node {
 
     private ExecutionContextExecutor blocking() {
         return system.dispatchers().lookup(DispatcherSelector.blocking());
-    }
-
-    /** Two nodes with one store would take each other's positions for their own, and show clients a part of what there is. */
-    private void refuseTwin() {
-        directory.view().twin().ifPresent(node -> {
-            throw new SettingsException(
-                    "the store is a copy of that of "
-                            + node.id().hostPort()
-                            + ", which runs. Say so by cp -p DATA/store/synced DATA/store/restored, or start with an empty directory");
-        });
     }
 
     private void startReplicas(NodeSettings settings, Peers peers, ActorRef<Hub.Command> hub) {

@@ -54,12 +54,12 @@ public record ClusterView(
         return Optional.empty();
     }
 
-    /** Another node that runs with the same store as this one, of which either is a copy then. */
-    public Optional<NodeInfo> twin() {
+    /** The other nodes with the same store as this one: a copy of it, the original, or its own last run at another address. */
+    public List<NodeInfo> twins() {
         long storeId = own().storeId();
         return nodes.stream()
-                .filter(node -> !node.id().equals(self) && node.isReachable() && node.storeId() == storeId)
-                .findFirst();
+                .filter(node -> !node.id().equals(self) && node.storeId() == storeId)
+                .toList();
     }
 
     /** The other nodes that have the partition live, stay and can be reached. */

@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import io.topgun.crdt.Partitions;
+import io.topgun.node.settings.SettingsException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -61,9 +62,32 @@ public final class Readiness {
         return when;
     }
 
-    /** Completes once this node is a member that has heard of all others, and none of them has its store. */
-    public CompletionStage<Void> whenMember() {
-        return when(view -> view.isComplete() && view.twin().isEmpty());
+    /**
+     * Completes once this node is a member and no other one has its store. Where one had when it joined, that may be its own last run, or
+     * only silent for a moment: it is looked for again once this node is {@linkplain #whenSettled settled}, and if it runs then the stage
+     * fails with a {@link SettingsException}.
+     */
+    public CompletionStage<Void> whenOnlyOfItsStore() {
+        CompletableFuture<ClusterView> joined = new CompletableFuture<>();
+        directory.listen(view -> {
+            if (view.isComplete()) {
+                joined.complete(view);
+            }
+        });
+        return joined.thenCompose(view -> view.twins().isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : whenSettled.thenRun(this::refuseTwin));
+    }
+
+    /** Two nodes with one store would take each other's positions and votes for their own, and show clients a part of what there is. */
+    private void refuseTwin() {
+        for (NodeInfo twin : directory.view().twins()) {
+            if (twin.isReachable()) {
+                throw new SettingsException(
+                        "the store is a copy of that of " + twin.id().hostPort()
+                                + ", which runs. Say so by cp -p DATA/store/synced DATA/store/restored, or start with an empty directory");
+            }
+        }
     }
 
     /** Completes once this node is a member, every partition has its replicas, or {@linkplain #doWithFewerAfter two}, and those of this node are live. */

@@ -8,11 +8,11 @@ import java.util.function.BooleanSupplier;
 final class Census {
     private final KnownNodes known = new KnownNodes();
 
-    private final BooleanSupplier hasServed;
+    private final BooleanSupplier isSettled;
 
-    /** @param hasServed whether this node has been ready: before that it may wait for nodes that it has not seen in this run */
-    Census(BooleanSupplier hasServed) {
-        this.hasServed = hasServed;
+    /** @param isSettled whether this node's replicas have been settled once: before that it may wait for nodes that it has not seen in this run */
+    Census(BooleanSupplier isSettled) {
+        this.isSettled = isSettled;
     }
 
     synchronized void note(ClusterView view) {
@@ -22,7 +22,7 @@ final class Census {
     /** Whether more than half of them are in a view, so that no other cluster can say so of itself. */
     synchronized boolean isMajority(ClusterView view) {
         note(view);
-        return hasServed.getAsBoolean()
+        return isSettled.getAsBoolean()
                 && view.nodes().stream().filter(node -> !node.isLeaving()).count() > known.lost();
     }
 }

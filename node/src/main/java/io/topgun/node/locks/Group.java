@@ -53,8 +53,8 @@ final class Group {
     /** Of two changes of voters at a time the second fails, and has another one lead. Amid one the lead cannot be handed on. */
     private final Semaphore adjusting = new Semaphore(1);
 
-    Group(Path dir, long storeId, Directory directory, LockPost post, BooleanSupplier hasServed) {
-        this.census = new Census(hasServed);
+    Group(Path dir, long storeId, Directory directory, LockPost post, BooleanSupplier isSettled) {
+        this.census = new Census(isSettled);
         this.seat = new Seat(dir, storeId, post);
         this.storeId = storeId;
         this.directory = directory;

@@ -63,13 +63,13 @@ public final class Locks {
      * Those of a cluster, in which this node takes part once it has started.
      *
      * @param dir for what this node has to remember; of each store it remembers something else
-     * @param hasServed whether this node has been ready; it founds no group before
+     * @param isSettled whether this node's replicas have been settled once; it founds no group before
      */
     public static Locks of(
-            ActorSystem<?> system, Directory directory, Path dir, long storeId, BooleanSupplier hasServed) {
+            ActorSystem<?> system, Directory directory, Path dir, long storeId, BooleanSupplier isSettled) {
         LockPost post = new LockPost(system, directory);
         Path own = dir.resolve(Long.toHexString(storeId));
-        return new Locks(directory, post, new Group(own, storeId, directory, post, hasServed), Files.exists(own));
+        return new Locks(directory, post, new Group(own, storeId, directory, post, isSettled), Files.exists(own));
     }
 
     /** Takes part from now on. No other node may have a copy of its store. */

@@ -31,7 +31,7 @@ final class Seat {
             Thread.ofPlatform().daemon().name("locks-invited").factory(),
             new ThreadPoolExecutor.DiscardOldestPolicy());
     private volatile Optional<Raft> raft = Optional.empty();
-    private volatile boolean isUnreadable;
+    private volatile boolean cannotOpen;
     private long notBeforeNanos = System.nanoTime();
     private long pauseNanos = PAUSE_NANOS;
     /** Invitations come every second; that they fail is said once. */
@@ -58,8 +58,7 @@ final class Seat {
 
     /** Whether its log could not be opened at the last try, or takes nothing more. */
     boolean hasLogFailed() {
-        return isUnreadable
-                || raft.filter(here -> here.machine().hasLogFailed()).isPresent();
+        return cannotOpen || raft.filter(here -> here.machine().hasLogFailed()).isPresent();
     }
 
     /** Whether the disk tells of a group, in which this node may not take part yet. */
@@ -76,7 +75,7 @@ final class Seat {
                     join(kept.get());
                 }
             } catch (IOException | RuntimeException e) {
-                isUnreadable = true;
+                cannotOpen = true;
                 throw e;
             }
         }
@@ -93,20 +92,29 @@ final class Seat {
         if (System.nanoTime() - notBeforeNanos < 0) {
             throw new IOException("The log of locks could not be opened a moment ago");
         }
-        group.keep(dir);
+        keep(group);
         try {
             Raft joined = Raft.start(dir, storeId, group, post);
             joined.machine().whenElected(() -> post.tellElected(group.id(), storeId));
             raft = Optional.of(joined);
-            isUnreadable = false;
+            cannotOpen = false;
             pauseNanos = PAUSE_NANOS;
             return joined;
         } catch (IOException | RuntimeException e) {
-            isUnreadable = true;
+            cannotOpen = true;
             long pauseS = TimeUnit.NANOSECONDS.toSeconds(pauseNanos);
             LOG.warn("No part in locks for {} s, as {} cannot be opened: {}", pauseS, dir, e.toString());
             notBeforeNanos = System.nanoTime() + pauseNanos;
             pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+            throw e;
+        }
+    }
+
+    private void keep(Standing group) throws IOException {
+        try {
+            group.keep(dir);
+        } catch (IOException e) {
+            cannotOpen = true;
             throw e;
         }
     }

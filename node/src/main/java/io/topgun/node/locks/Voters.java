@@ -56,9 +56,9 @@ final class Voters {
 
     /**
      * The first who should come or go on the way from one set of voters to another; nobody if only the leader is left to go. One at a time: so
-     * a majority of those from before knows of each change, whoever is lost meanwhile. First those who are gone, or whose log has failed: to agree on anything, a
-     * majority has to be there. Of the rest first those with a fault: one whose store has failed may not agree to the going of another, and
-     * that change would stand in the way of all else.
+     * a majority of those from before knows of each change, whoever is lost meanwhile. First those who are gone, or whose log has failed: to agree
+     * on anything, a majority has to be there. Of the rest first those with a fault: one whose store has failed may not agree to the
+     * going of another, and that change would stand in the way of all else.
      */
     static Optional<Long> step(Set<Long> voters, Set<Long> wanted, long leader, ClusterView view) {
         Set<Long> there = view.nodes().stream()

@@ -27,7 +27,7 @@ class ReadinessTest {
     private static final long LONG_MS = 60_000;
 
     /** A directory whose nodes are set by the test. */
-    private static final class Nodes implements Directory {
+    static final class Nodes implements Directory {
         private final List<Consumer<ClusterView>> listeners = new ArrayList<>();
         private final Set<NodeId> withSlots = new HashSet<>();
         private ClusterView view = new ClusterView(id(1), List.of(node(1, false, Replicas.NONE)));
@@ -65,7 +65,7 @@ class ReadinessTest {
 
     private final Nodes nodes = new Nodes();
 
-    private static NodeId id(int number) {
+    static NodeId id(int number) {
         return new NodeId("pekko://topgun@127.0.0." + number + ":7270", number);
     }
 
@@ -73,7 +73,7 @@ class ReadinessTest {
         return new NodeInfo(id(number), number, 1, "", true, isLeaving, replicas);
     }
 
-    private static Replicas all(ReplicaState state) {
+    static Replicas all(ReplicaState state) {
         return new Replicas(String.valueOf(state.letter()).repeat(Partitions.COUNT));
     }
 

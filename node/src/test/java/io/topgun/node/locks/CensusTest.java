@@ -11,7 +11,7 @@ class CensusTest {
 
     /** Behind a stop of all it waits for others, who may have begun a cluster of their own. */
     @Test
-    void shouldBeNoMajorityBeforeItHasServed() {
+    void shouldBeNoMajorityBeforeItIsSettled() {
         assertFalse(new Census(() -> false).isMajority(cluster(1)));
     }
 

@@ -163,7 +163,6 @@ class VotersTest {
                 List.of(4L, 3L), Voters.heirs(Set.of(1L, 2L, 3L, 4L), view, Map.of(1L, 9L, 2L, 9L, 3L, 7L, 4L, 8L)));
     }
 
-    /** The one that is gone would not get it back. */
     @Test
     void shouldTakeAVoterWhoseLogHasFailedForGone() {
         Set<Long> voters = Set.of(1L, 2L, 3L);
@@ -184,6 +183,7 @@ class VotersTest {
                         .toList());
     }
 
+    /** The one that is gone would not get it back. */
     @Test
     void shouldGiveNoVoteToANodeWhoseDiskHangs() {
         List<NodeInfo> nodes = List.of(node(1, true, false), node(2, true, false), faulty(3, false, NodeInfo.HANGS));
