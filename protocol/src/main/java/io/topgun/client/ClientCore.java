@@ -263,7 +263,8 @@ final class ClientCore implements Connection.Owner {
                             Replica now = replicas.getOrDefault(live.name(), live.replica);
                             found.forEach(entry -> receding.showAhead(live.replica, key, entry.cell()));
                             found.forEach(entry -> receding.showAhead(now, key, entry.cell()));
-                            return now.visible(key);
+                            // A released one hears of no removal, and in time the cluster forgets that there was one.
+                            return found.isEmpty() && now.isReleased() ? Optional.<Cell>empty() : now.visible(key);
                         }),
                         turns::outside);
     }

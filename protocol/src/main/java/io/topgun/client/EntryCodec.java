@@ -88,12 +88,22 @@ final class EntryCodec<T> {
      * @param before the cell of the key
      */
     Function<Stamp, Cell> set(Object value, Function<Stamp, Life> life, Optional<Cell> before, Limits limits) {
-        return encode(value, writer(value), life, before, limits);
+        try {
+            return encode(value, writer(value), life, before, limits);
+        } catch (IOException e) {
+            throw invalid(e);
+        }
     }
 
     /** By the declared type where that is generic: no value tells what it is a list of. */
-    private ObjectWriter writer(Object value) {
-        return type.hasGenericTypes() && type.getRawClass().isInstance(value)
+    private ObjectWriter writer(Object value) throws IOException {
+        if (!type.getRawClass().isInstance(value)) {
+            return mapper.writer();
+        }
+        if (fieldWriters.lacksId(value)) {
+            return fieldWriters.as(type);
+        }
+        return type.hasGenericTypes()
                 ? mapper.writerFor(mapper.getTypeFactory().constructSpecializedType(type, value.getClass(), true))
                 : mapper.writer();
     }

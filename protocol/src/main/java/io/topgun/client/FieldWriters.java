@@ -53,6 +53,8 @@ final class FieldWriters {
     /** Looked up when first needed. */
     private volatile @Nullable Map<String, Field> declared;
 
+    private volatile @Nullable Boolean typeHasId;
+
     /** @param format the annotations that say how it is written */
     private record Field(JavaType owner, JavaType type, List<Annotation> format, List<String> aliases) {
         Field(JavaType owner, BeanPropertyDefinition property) {
@@ -125,12 +127,22 @@ final class FieldWriters {
             return byValue(!type.isJavaLangObject());
         }
         JavaType field = known == null ? type.getContentType() : known.type();
-        // Unless it fetches eagerly, Jackson writes only the properties of the declared type.
-        return hasIdWithin(field) && isInstance(field, value)
-                ? mapper.writer()
-                        .with(SerializationFeature.EAGER_SERIALIZER_FETCH)
-                        .forType(field)
-                : byValue(hasId(field));
+        return hasIdWithin(field) && isInstance(field, value) ? as(field) : byValue(hasId(field));
+    }
+
+    /** Unless it fetches eagerly, Jackson writes only the properties of the declared type. */
+    ObjectWriter as(JavaType declaredType) {
+        return mapper.writer().with(SerializationFeature.EAGER_SERIALIZER_FETCH).forType(declaredType);
+    }
+
+    /** Whether an entry is read with the id of a type, and this one by its own class written without, as under default typing. */
+    boolean lacksId(Object entry) throws JsonMappingException {
+        Boolean isReadWithId = typeHasId;
+        if (isReadWithId == null) {
+            isReadWithId = hasId(type);
+            typeHasId = isReadWithId;
+        }
+        return isReadWithId && !hasId(mapper.constructType(entry.getClass()));
     }
 
     /** The names of fields by their aliases, but for those that are names themselves. */

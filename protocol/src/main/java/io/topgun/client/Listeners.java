@@ -16,11 +16,21 @@ final class Listeners {
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
 
     private final String map;
-    private final List<Consumer<Set<String>>> all = new CopyOnWriteArrayList<>();
+    private final List<Listener> all = new CopyOnWriteArrayList<>();
     /** The shared future of each. */
     private final Map<CompletableFuture<Void>, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
 
     private @Nullable CompletableFuture<Void> watched;
+
+    private static final class Listener {
+        final Consumer<Set<String>> told;
+        /** A round that has begun still has it. */
+        volatile boolean isRemoved;
+
+        Listener(Consumer<Set<String>> told) {
+            this.told = told;
+        }
+    }
 
     Listeners(String map) {
         this.map = map;
@@ -28,8 +38,14 @@ final class Listeners {
 
     /** Gives what ends it. */
     Runnable add(Consumer<Set<String>> listener) {
-        all.add(listener);
-        return () -> all.remove(listener);
+        Listener added = new Listener(listener);
+        all.add(added);
+        return () -> remove(added);
+    }
+
+    private void remove(Listener listener) {
+        listener.isRemoved = true;
+        all.remove(listener);
     }
 
     /**
@@ -63,11 +79,13 @@ final class Listeners {
         return waits.keySet().stream().anyMatch(wait -> !wait.isDone());
     }
 
-    /** Tells all of some keys, whatever one of them throws. */
+    /** Tells all of some keys, whatever one of them throws. Who is gone by its turn is not called. */
     void tell(Set<String> keys) {
-        for (Consumer<Set<String>> listener : all) {
+        for (Listener listener : all) {
             try {
-                listener.accept(keys);
+                if (!listener.isRemoved) {
+                    listener.told.accept(keys);
+                }
             } catch (Throwable e) { // Kotlin and Scala throw checked ones undeclared
                 LOG.log(Level.ERROR, "A listener of map " + map + " failed", e);
             } finally {
@@ -81,6 +99,7 @@ final class Listeners {
     }
 
     void clear() {
+        all.forEach(listener -> listener.isRemoved = true);
         all.clear();
     }
 }

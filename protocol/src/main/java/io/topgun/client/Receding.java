@@ -69,7 +69,9 @@ final class Receding {
 
     /** Has in view what the cluster has, though the server that is read from may not have it yet. */
     void showAhead(Replica replica, String key, Cell cell) {
-        if (!replica.cell(key).map(own -> Cells.contains(own, cell)).orElse(false)) {
+        boolean isInView =
+                replica.cell(key).map(own -> Cells.contains(own, cell)).orElse(false);
+        if (!isInView || shown(replica, key).isPresent()) { // whose time may be nearly over
             replica.observe(cell);
             keep(replica, key, cell, false);
         }

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
@@ -32,6 +33,7 @@ import io.topgun.protocol.Limits;
 import io.topgun.protocol.ProtocolException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -92,6 +94,28 @@ class EntryCodecTest {
         Cell tags = tagged.update(Map.of("tags", new ArrayList<>(List.of("a"))), LIMITS)
                 .apply(LATER);
         assertEquals(Optional.of(new Tagged(List.of("a"))), tagged.read(tags));
+    }
+
+    interface Shape {}
+
+    record Circle(int radius) implements Shape {}
+
+    @Test
+    void shouldReadWhatItHasSetUnderDefaultTyping() {
+        ObjectMapper typing = new ObjectMapper().activateDefaultTyping(LaissezFaireSubTypeValidator.instance);
+        Map<Type, Object> values = Map.of(
+                Shape.class,
+                new Circle(1),
+                Object.class,
+                new Circle(1),
+                new TypeReference<List<String>>() {}.getType(),
+                new ArrayList<>(List.of("a")),
+                new TypeReference<Map<String, Object>>() {}.getType(),
+                new HashMap<>(Map.of("a", new Circle(1))));
+        values.forEach((type, value) -> {
+            EntryCodec<Object> codec = new EntryCodec<>(typing, type);
+            assertEquals(Optional.of(value), codec.read(codec.write(value, LIMITS)));
+        });
     }
 
     record Kennel(List<Pet> pets, long size, DayOfWeek open, Object any) {}

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,8 +46,9 @@ class HandlesTest {
 
     HandlesTest() throws IOException {
         http.createContext("/entry", exchange -> {
-            byte[] answer =
-                    BlockCodec.toBytes(List.of(new Entry("m", KEY, Objects.requireNonNull(node.cells.get(KEY)))));
+            byte[] answer = BlockCodec.toBytes(Stream.ofNullable(node.cells.get(KEY))
+                    .map(cell -> new Entry("m", KEY, cell))
+                    .toList());
             exchange.sendResponseHeaders(200, answer.length);
             exchange.getResponseBody().write(answer);
             exchange.close();
@@ -181,6 +183,15 @@ class HandlesTest {
         assertEquals(
                 Optional.of(Map.of("list", "todo", "text", "new")),
                 before.fetch(KEY).get(30, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldNotFetchByAReleasedHandleWhatTheClusterHasRemovedAndForgotten() throws Exception {
+        exists(TODO, false, 2);
+        sync();
+        client.release(todo.name());
+        node.cells.remove(KEY);
+        assertEquals(Optional.empty(), todo.fetch(KEY).get(30, TimeUnit.SECONDS));
     }
 
     @Test

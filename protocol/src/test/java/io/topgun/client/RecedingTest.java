@@ -53,6 +53,17 @@ class RecedingTest {
         assertEquals(Optional.empty(), replica.cell(KEY));
     }
 
+    @Test
+    void shouldShowWhatIsFetchedAgainForAsLongAgain() {
+        replica.complete();
+        receding.showAhead(replica, KEY, SHOWN);
+        elapsedMs = 9_999;
+        receding.showAhead(replica, KEY, SHOWN);
+        elapsedMs = 10_000;
+        receding.drop();
+        assertEquals(Optional.of(SHOWN), replica.cell(KEY));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"its end", "a new connection", "two minutes"})
     void shouldShowItOnWhileChangesLag(String until) {
