@@ -45,11 +45,11 @@ final class ResumeContender implements Contender<ResumeLoad> {
         long start = System.nanoTime();
         try (Listeners listeners = server.comeBack(group)) {
             listeners.awaitAll();
+            group.quiesce(); // or a server that says too early that it is done would be the quickest
             double seconds = (System.nanoTime() - start) / 1e9;
             double clients = group.subscribers();
             double bytes = listeners.bytes();
             ProcessUsage generator = ProcessUsage.of(ProcessHandle.current().pid());
-            group.quiesce();
             return Sample.empty()
                     .with(Metric.SECONDS, seconds)
                     .with(Metric.BYTES, bytes / clients)

@@ -79,6 +79,13 @@ final class Checker {
         return faults;
     }
 
+    /** What a node tells that nobody wrote; it need not be at rest, if the history is taken behind it. */
+    static List<String> invented(Map<Place, List<History.Sent>> history, Observation node) {
+        List<String> faults = new ArrayList<>();
+        new Checker(false).checkCells(history, node, faults);
+        return faults.stream().filter(fault -> fault.startsWith("invented")).toList();
+    }
+
     /** Where nodes differ from the first one. */
     static List<String> unequal(List<Map<Observation.Slice, Long>> nodes) {
         List<String> faults = new ArrayList<>();

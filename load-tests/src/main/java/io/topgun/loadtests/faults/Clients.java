@@ -136,6 +136,13 @@ final class Clients implements AutoCloseable {
         require(holds.awaitOne(WRITES_WITHIN), "No lock is given any more");
     }
 
+    /** Waits until each lock that all want is given anew: who does not get one goes on with another. */
+    void awaitEachLock() throws InterruptedException {
+        for (String lock : Holder.LOCKS) {
+            require(holds.awaitOne(lock, WRITES_WITHIN), lock + " is not given any more");
+        }
+    }
+
     void require(boolean condition, String otherwise) {
         for (Future<Integer> client : running) {
             if (client.state() == Future.State.FAILED) {

@@ -4,10 +4,12 @@ import static io.topgun.loadtests.faults.Operator.hold;
 
 import io.topgun.client.TopGunClient;
 import io.topgun.loadtests.NodeHttp;
+import io.topgun.loadtests.Observation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,13 +38,15 @@ final class DiskFaults {
     private final Operator operator;
     private final Scaling scaling;
     private final Consumer<String> figures;
+    private final Consumer<String> findings;
 
-    DiskFaults(Grid grid, Clients clients, Scaling scaling, Consumer<String> figures) {
+    DiskFaults(Grid grid, Clients clients, Scaling scaling, Consumer<String> figures, Consumer<String> findings) {
         this.grid = grid;
         this.clients = clients;
         this.operator = new Operator(grid, clients);
         this.scaling = scaling;
         this.figures = figures;
+        this.findings = findings;
     }
 
     void wipe(Victim node, Schedule.Step step) throws IOException, InterruptedException {
@@ -71,16 +75,22 @@ final class DiskFaults {
         String where = Rot.flipBit(node.data(), new Random(step.holdMs()));
         node.start(node.data(), step.snapshotEvery());
         hold(DAMAGED_MS);
-        clients.require(!node.hasFailed() || node.hasRefused(), node + " has ended without saying why, for " + where);
-        figures.accept("rot: " + where + "; it " + fate(node));
+        boolean isReady = grid.isReady(node);
+        madeUp(node).forEach(finding -> findings.accept(finding + ", of " + node + " with " + where));
+        String fate = node.takeRefusal() ? "did not start" : isReady ? "went on" : "was not ready";
+        clients.require(!node.hasFailed(), node + " has ended without saying why, for " + where);
+        figures.accept("rot: " + where + "; it " + fate);
         wipe(node, step);
     }
 
-    private String fate(Victim node) throws InterruptedException {
-        if (node.hasFailed()) {
-            return "did not start";
+    /** All clients have left it with the kill. It may refuse to be read, and lack what it had last. */
+    private List<String> madeUp(Victim node) throws InterruptedException {
+        try {
+            Observation told = Observation.of(node.sync(), Workload.MAPS);
+            return Checker.invented(clients.history().copy(), told);
+        } catch (IOException e) {
+            return List.of();
         }
-        return grid.isReady(node) ? "went on" : "was not ready";
     }
 
     void failSyncs(Victim node, Schedule.Step step) throws IOException, InterruptedException {

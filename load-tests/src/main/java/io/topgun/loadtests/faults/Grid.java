@@ -31,6 +31,7 @@ final class Grid implements AutoCloseable {
     private final Path directory;
     private final Load load;
     private final List<Victim> nodes = new CopyOnWriteArrayList<>();
+    private final List<Victim> ever = new CopyOnWriteArrayList<>();
     private List<Victim> leaving = List.of();
 
     /** So many nodes, not yet started: the first founds the cluster, the others join it. */
@@ -48,6 +49,7 @@ final class Grid implements AutoCloseable {
         List<String> join = nodes.stream().map(Victim::seed).toList();
         Victim node = new Victim(directory.resolve("node" + number), number, join, load);
         nodes.add(node);
+        ever.add(node);
         return node;
     }
 
@@ -116,6 +118,11 @@ final class Grid implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
+    /** Also those that have left, in the order of their coming. */
+    List<Victim> ever() {
+        return List.copyOf(ever);
+    }
+
     /** All that were not asked to leave. */
     List<Victim> staying() {
         return nodes.stream().filter(node -> !leaving.contains(node)).toList();
@@ -137,7 +144,7 @@ final class Grid implements AutoCloseable {
 
     /** How often nodes were downed by the others. */
     int downings() {
-        return nodes.stream().mapToInt(Victim::downings).sum();
+        return ever.stream().mapToInt(Victim::downings).sum();
     }
 
     /** Waits until every node is there and says that it is ready. */
@@ -208,7 +215,7 @@ final class Grid implements AutoCloseable {
         }
     }
 
-    /** Whether so many nodes know of as many that decide about locks: one that cannot read its log is still counted by the others. */
+    /** Whether so many nodes know of as many that decide about locks. */
     boolean haveVoters(int wanted) throws InterruptedException {
         int knowing = 0;
         for (Victim node : nodes) {

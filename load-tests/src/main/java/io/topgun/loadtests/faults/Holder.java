@@ -17,7 +17,8 @@ import java.util.logging.Logger;
 
 /** A client that takes locks which others want too, by the nodes in an order of its own, whatever becomes of these. */
 final class Holder implements Callable<Integer> {
-    private static final int LOCKS = 3;
+    static final List<String> LOCKS = List.of("lock0", "lock1", "lock2");
+
     private static final Duration WAIT = Duration.ofSeconds(1);
     private static final int HOLD_MS_MAX = 100;
     /** Longer than a lease: it has to be renewed, whoever decides by then. */
@@ -58,7 +59,7 @@ final class Holder implements Callable<Integer> {
         Collections.rotate(Arrays.asList(addresses), number);
         try (TopGunClient client = TopGunClient.connect(addresses)) {
             for (int turn = 0; gate.awaitWork(true).isPresent(); turn++) {
-                String lock = random.nextInt(LONG_HOLD_EVERY) == 0 ? LONG : "lock" + random.nextInt(LOCKS);
+                String lock = random.nextInt(LONG_HOLD_EVERY) == 0 ? LONG : LOCKS.get(random.nextInt(LOCKS.size()));
                 take(client, lock, "holder" + number + "-" + turn);
             }
         }

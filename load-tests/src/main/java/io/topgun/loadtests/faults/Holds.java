@@ -2,12 +2,14 @@ package io.topgun.loadtests.faults;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Who held which lock, and when: one at a time may have it, and each has a greater fence than all before. For use by many threads. */
 final class Holds {
@@ -62,9 +64,19 @@ final class Holds {
 
     /** Waits until one more is given than now; false if time runs out. */
     synchronized boolean awaitOne(Duration atMost) throws InterruptedException {
-        long before = given;
+        return awaitMore(this::given, atMost);
+    }
+
+    /** The same of one lock. */
+    synchronized boolean awaitOne(String lock, Duration atMost) throws InterruptedException {
+        return awaitMore(
+                () -> byLock.getOrDefault(lock, Collections.emptyNavigableMap()).size(), atMost);
+    }
+
+    private synchronized boolean awaitMore(LongSupplier count, Duration atMost) throws InterruptedException {
+        long before = count.getAsLong();
         long end = System.nanoTime() + atMost.toNanos();
-        while (given == before) {
+        while (count.getAsLong() == before) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             if (leftMs <= 0) {
                 return false;

@@ -52,7 +52,7 @@ final class Making {
         this.clients = clients;
         this.scaling = new Scaling(grid, clients, figures::add, findings::add);
         this.operator = new Operator(grid, clients);
-        this.disks = new DiskFaults(grid, clients, scaling, figures::add);
+        this.disks = new DiskFaults(grid, clients, scaling, figures::add, findings::add);
     }
 
     /** What was measured since the last time. */
@@ -277,6 +277,7 @@ final class Making {
     /** At the same moment, as when the power fails; sometimes one disk is lost with it. */
     private void killAll(Schedule.Step step) throws IOException, InterruptedException {
         List<String> kill = new ArrayList<>(List.of("kill", "-KILL"));
+        grid.nodes().forEach(Victim::expectEnd);
         grid.nodes().forEach(node -> kill.add(Long.toString(node.pid())));
         Tool.succeeds(kill.toArray(String[]::new)); // one that leaves may have ended
         for (Victim node : grid.nodes()) {

@@ -145,7 +145,9 @@ final class Trial implements AutoCloseable {
         Sampler sampler = new Sampler(grid, liveMin(step) > 0);
         Map<Victim, Integer> downings = new HashMap<>();
         grid.nodes().forEach(node -> downings.put(node, node.downings()));
+        int known = grid.ever().size();
         boolean areAllNew = faults.make(step);
+        grid.ever().stream().skip(known).forEach(added -> downings.put(added, 0));
         OptionalInt leastLive = sampler.end();
         healedNanos = System.nanoTime();
         if (isForgetting) {
@@ -172,7 +174,7 @@ final class Trial implements AutoCloseable {
         clients.open(grid.addresses());
         clients.awaitAcknowledgements(1);
         if (clients.wantLocks()) {
-            clients.awaitLock();
+            clients.awaitEachLock();
             grid.awaitVoters();
         }
         List<String> figures = new ArrayList<>(faults.takeFigures());
@@ -232,7 +234,6 @@ final class Trial implements AutoCloseable {
      * No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before.
      */
     private List<String> tooManyEnded(Schedule.Step step, boolean isUndisturbed, Map<Victim, Integer> downings) {
-        grid.nodes().forEach(node -> downings.putIfAbsent(node, 0));
         List<Victim> ended = downings.keySet().stream()
                 .filter(node -> node.downings() > downings.getOrDefault(node, 0))
                 .toList();

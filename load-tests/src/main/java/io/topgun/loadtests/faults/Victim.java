@@ -37,6 +37,7 @@ final class Victim implements AutoCloseable {
 
     private static final int REFUSED = 2;
     private static final int TERMINATED = 128 + 15;
+    private static final int KILLED = 128 + 9;
 
     /** As the files in deploy/ allow. */
     private static final Duration STOP_MAX = Duration.ofMinutes(5);
@@ -231,9 +232,11 @@ final class Victim implements AutoCloseable {
         return mayRun && !process().isAlive() && !wasDowned(process());
     }
 
-    /** Whether it has said why it does not start. */
-    synchronized boolean hasRefused() {
-        return process().exitCode().orElse(0) == REFUSED;
+    /** Whether it has said why it does not start, which then is no failure. */
+    synchronized boolean takeRefusal() {
+        boolean hasRefused = process().exitCode().orElse(0) == REFUSED;
+        mayRun &= !hasRefused;
+        return hasRefused;
     }
 
     /** Whether it runs and was not asked to stop. */
@@ -249,8 +252,16 @@ final class Victim implements AutoCloseable {
         return process().pid();
     }
 
-    synchronized void kill() throws IOException, InterruptedException {
+    /** From now on it may end. One that has done so by itself would else pass for killed, and be started again. */
+    synchronized void expectEnd() {
+        if (hasFailed()) {
+            throw new IllegalStateException(this + " ended by itself");
+        }
         mayRun = false;
+    }
+
+    synchronized void kill() throws IOException, InterruptedException {
+        expectEnd();
         process().kill();
         FakeClock.forget(pid());
         if (volume.isPresent()) {
@@ -260,7 +271,7 @@ final class Victim implements AutoCloseable {
 
     /** Asks it to stop, and does not wait. */
     synchronized void leave() throws InterruptedException {
-        mayRun = false;
+        expectEnd();
         process().terminate(Duration.ZERO);
     }
 
@@ -278,11 +289,14 @@ final class Victim implements AutoCloseable {
     void terminate() throws IOException, InterruptedException {
         NodeProcess last;
         synchronized (this) {
-            mayRun = false;
+            expectEnd();
             last = process();
         }
         if (!last.terminate(STOP_MAX)) {
             throw new IllegalStateException("The node does not stop:\n" + output());
+        }
+        if (!List.of(TERMINATED, DOWNED, KILLED).contains(last.exitCode().orElseThrow())) {
+            throw new IllegalStateException("The node fails as it stops:\n" + output());
         }
         FakeClock.forget(last.pid());
     }
