@@ -1,5 +1,7 @@
 package io.topgun.node.locks;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.topgun.node.cluster.ClusterMessage;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.Directory;
@@ -20,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,28 +108,24 @@ final class Group {
         try {
             return decide(request, waitMs);
         } catch (IOException | RuntimeException e) {
-            return completed(new LockAnswer.Unknown(String.valueOf(e.getMessage())));
+            return completedFuture(new LockAnswer.Unknown(String.valueOf(e.getMessage())));
         }
-    }
-
-    private static CompletionStage<LockAnswer> completed(LockAnswer answer) {
-        return CompletableFuture.completedFuture(answer);
     }
 
     /** Answers if this node decides; waits so long for a lock that another owner has. */
     private CompletionStage<LockAnswer> decide(LockRequest request, long waitMs) throws IOException {
         Optional<Raft> here = seat.raft().isEmpty() && mayFound() ? Optional.of(found()) : seat.resume();
         if (here.isEmpty()) {
-            return completed(new LockAnswer.Elsewhere(first().storeId()));
+            return completedFuture(new LockAnswer.Elsewhere(first().storeId()));
         }
         Raft deciding = here.get();
         boolean leads = deciding.isLeader(); // once: who comes to lead meanwhile has not looked whether all are here
         if (!isFounded(deciding, leads)) {
-            return completed(new LockAnswer.Unknown("not every node of the cluster answers"));
+            return completedFuture(new LockAnswer.Unknown("not every node of the cluster answers"));
         }
         return leads
                 ? take(deciding, request, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs))
-                : completed(new LockAnswer.Elsewhere(deciding.leader()));
+                : completedFuture(new LockAnswer.Elsewhere(deciding.leader()));
     }
 
     private CompletionStage<LockAnswer> take(Raft deciding, LockRequest request, long untilNanos) {
@@ -143,7 +140,7 @@ final class Group {
                         .thenComposeAsync(done -> take(deciding, request, untilNanos), threads);
             }
             next.complete(null);
-            return completed(answer);
+            return completedFuture(answer);
         });
     }
 
@@ -177,18 +174,22 @@ final class Group {
 
     private boolean allCome(Standing group, Set<Long> voters) throws IOException {
         ClusterView view = directory.view();
-        Set<Long> all = view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
-        return view.isComplete() && invite(group, voters, view).containsAll(all);
+        return view.isComplete() && allCome(group, voters, view.nodes());
+    }
+
+    private boolean allCome(Standing group, Set<Long> voters, List<NodeInfo> nodes) throws IOException {
+        return invite(group, voters, nodes)
+                .containsAll(nodes.stream().map(NodeInfo::storeId).toList());
     }
 
     private NodeInfo first() {
         return directory.view().nodes().getFirst();
     }
 
-    /** Invites all nodes, each time, as one may have ended, or lost its disk; gives those that take part, by their stores. */
-    private Set<Long> invite(Standing group, Set<Long> voters, ClusterView view) throws IOException {
+    /** Invites nodes, each time, as one may have ended, or lost its disk; gives those that take part, by their stores. */
+    private Set<Long> invite(Standing group, Set<Long> voters, List<NodeInfo> nodes) throws IOException {
         List<NodeInfo> others =
-                view.nodes().stream().filter(node -> node.storeId() != storeId).toList();
+                nodes.stream().filter(node -> node.storeId() != storeId).toList();
         List<CompletableFuture<LockPost.Part>> answers = others.stream()
                 .map(node -> post.invite(node, group, voters.contains(node.storeId())))
                 .toList();
@@ -260,7 +261,8 @@ final class Group {
         if (!here.isLeader() || !here.standing().hasDecided()) {
             return;
         }
-        Set<Long> present = invite(here.standing(), here.voters(), directory.view());
+        Set<Long> present =
+                invite(here.standing(), here.voters(), directory.view().nodes());
         Set<Long> voters = here.voters();
         ClusterView view = directory.view();
         List<NodeInfo> nodes = view.nodes().stream()
@@ -270,10 +272,11 @@ final class Group {
         if (wanted.isEmpty() || System.nanoTime() - noChangeBeforeNanos < 0) {
             return;
         }
-        Optional<Long> next = Voters.step(voters, wanted.get(), storeId, view);
+        Optional<Set<Long>> next =
+                Voters.step(voters, wanted.get(), storeId, view).map(step -> Voters.behind(voters, step, wanted.get()));
         if (next.isEmpty()) {
             handOn(here); // who leads cannot let itself go
-        } else if (voters.contains(next.get()) || isReady(here.standing(), next.get())) {
+        } else if (areReady(here.standing(), voters, next.get(), view)) {
             Optional<Set<Long>> agreeable = RollCall.agreeable(here, voters, next.get(), wanted.get());
             if (agreeable.isPresent()) {
                 change(here, agreeable.get());
@@ -281,11 +284,11 @@ final class Group {
         }
     }
 
-    private boolean isReady(Standing group, long newcomer) throws IOException {
-        Optional<NodeInfo> node = directory.view().nodes().stream()
-                .filter(one -> one.storeId() == newcomer)
-                .findFirst();
-        return node.isPresent() && comes(group, post.invite(node.get(), group, true));
+    private boolean areReady(Standing group, Set<Long> voters, Set<Long> next, ClusterView view) throws IOException {
+        List<NodeInfo> newcomers = view.nodes().stream()
+                .filter(node -> next.contains(node.storeId()) && !voters.contains(node.storeId()))
+                .toList();
+        return allCome(group, next, newcomers);
     }
 
     private void change(Raft here, Set<Long> next) throws IOException {

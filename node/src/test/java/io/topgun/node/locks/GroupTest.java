@@ -216,6 +216,18 @@ class GroupTest {
         awaitLeader();
     }
 
+    @Test
+    void shouldGiveLocksWhenTheFirstWhoGetsAVoteBesideTheOnlyVoterIsLostForGood() {
+        Member leader = leaderOf(1);
+        members.addAll(List.of(new Member(2), new Member(3)));
+        await().pollInterval(Duration.ofMillis(1)).atMost(WITHIN).until(() -> {
+            leader.group.watch();
+            return leader.group.raft().orElseThrow().voters().contains(2L);
+        });
+        members.get(1).lose();
+        awaitLeader();
+    }
+
     /** The leader invites every few seconds, for as long as the node is a member. */
     @Test
     void shouldNotHaveAThreadWaitForEachInvitationWhileTheDiskHangs() throws Exception {
