@@ -53,40 +53,43 @@ public final class Readiness {
     }
 
     private CompletableFuture<Void> when(Predicate<ClusterView> what) {
-        CompletableFuture<Void> when = new CompletableFuture<>();
+        return first(what).thenAccept(view -> {});
+    }
+
+    private CompletableFuture<ClusterView> first(Predicate<ClusterView> such) {
+        CompletableFuture<ClusterView> first = new CompletableFuture<>();
         directory.listen(view -> {
-            if (!when.isDone() && what.test(view)) {
-                when.complete(null);
+            if (!first.isDone() && such.test(view)) {
+                first.complete(view);
             }
         });
-        return when;
+        return first;
     }
 
     /**
-     * Completes once this node is a member and no other one has its store. Where one had when it joined, that may be its own last run, or
-     * only silent for a moment: it is looked for again once this node is {@linkplain #whenSettled settled}, and if it runs then the stage
-     * fails with a {@link SettingsException}.
+     * Completes once this node is a member and no other one has its store. Where one had when it joined, that may be its own last run, which
+     * falls silent and is given up. If it answers once this node is {@linkplain #whenSettled settled}, the stage fails with a
+     * {@link SettingsException}.
      */
     public CompletionStage<Void> whenOnlyOfItsStore() {
-        CompletableFuture<ClusterView> joined = new CompletableFuture<>();
-        directory.listen(view -> {
-            if (view.isComplete()) {
-                joined.complete(view);
-            }
-        });
-        return joined.thenCompose(view -> view.twins().isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : whenSettled.thenRun(this::refuseTwin));
+        return first(ClusterView::isComplete)
+                .thenCompose(joined -> joined.twins().isEmpty()
+                        ? CompletableFuture.completedFuture(joined)
+                        : whenSettled.thenCompose(settled -> first(Readiness::hasNoSilentTwin)))
+                .thenAccept(Readiness::refuseTwin);
+    }
+
+    private static boolean hasNoSilentTwin(ClusterView view) {
+        return view.isComplete() && view.twins().stream().allMatch(NodeInfo::isReachable);
     }
 
     /** Two nodes with one store would take each other's positions and votes for their own, and show clients a part of what there is. */
-    private void refuseTwin() {
-        for (NodeInfo twin : directory.view().twins()) {
-            if (twin.isReachable()) {
-                throw new SettingsException(
-                        "the store is a copy of that of " + twin.id().hostPort()
-                                + ", which runs. Say so by cp -p DATA/store/synced DATA/store/restored, or start with an empty directory");
-            }
+    private static void refuseTwin(ClusterView view) {
+        if (!view.twins().isEmpty()) {
+            throw new SettingsException(
+                    "the store is a copy of that of "
+                            + view.twins().getFirst().id().hostPort()
+                            + ", which runs. Say so by cp -p DATA/store/synced DATA/store/restored, or start with an empty directory");
         }
     }
 

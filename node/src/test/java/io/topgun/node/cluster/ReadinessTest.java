@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ class ReadinessTest {
 
     /** A directory whose nodes are set by the test. */
     static final class Nodes implements Directory {
-        private final List<Consumer<ClusterView>> listeners = new ArrayList<>();
+        private final List<Consumer<ClusterView>> listeners = new CopyOnWriteArrayList<>();
         private final Set<NodeId> withSlots = new HashSet<>();
         private ClusterView view = new ClusterView(id(1), List.of(node(1, false, Replicas.NONE)));
 

@@ -35,6 +35,8 @@ class TwinsTest {
     void shouldBeRefusedThoughTheOtherWasSilentMeanwhile() {
         CompletableFuture<Void> only = joinedBeside(TWIN.reachable(false));
         nodes.set(node(1, 1, Replicas.NONE));
+        nodes.set(node(1, 1, Replicas.NONE), TWIN.reachable(false));
+        nodes.set(node(1, 1, LIVE), TWIN.reachable(false));
         assertFalse(only.isDone());
 
         nodes.set(node(1, 1, LIVE), TWIN);
@@ -46,6 +48,7 @@ class TwinsTest {
     void shouldGoOnWhenTheOtherWasItsLastRun() {
         CompletableFuture<Void> only = joinedBeside(TWIN);
         nodes.set(node(1, 1, LIVE), TWIN.reachable(false));
+        nodes.set(node(1, 1, LIVE));
         assertNull(only.resultNow());
     }
 }
