@@ -56,7 +56,8 @@ public final class ImportCommand {
         try {
             return report(options, execute(options));
         } catch (EOFException | ZipException e) {
-            err.println("topgun import: " + options.file() + " is cut short, or not packed by gzip");
+            err.println("topgun import: " + options.file()
+                    + " is cut short, has more behind its end, or is not packed by gzip");
         } catch (IOException | ProtocolException e) {
             err.println("topgun import: " + reason(e));
             err.println(advice(e));

@@ -107,7 +107,11 @@ class ImportIT {
     void shouldNameAPackedFileThatIsCutShortAndNotAskToRunItAgain() throws Exception {
         Run run = startImport(Files.createFile(directory.resolve("empty.gz")), "values", ".");
         assertEquals(1, run.exitCode());
-        assertTrue(run.output().strip().endsWith("empty.gz is cut short, or not packed by gzip"), run.output());
+        assertTrue(
+                run.output()
+                        .strip()
+                        .endsWith("empty.gz is cut short, has more behind its end, or is not packed by gzip"),
+                run.output());
     }
 
     /** Makes a key a counter, whose place no row takes. */
