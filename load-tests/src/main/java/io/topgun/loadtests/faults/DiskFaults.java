@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -76,20 +77,24 @@ final class DiskFaults {
         node.start(node.data(), step.snapshotEvery());
         hold(DAMAGED_MS);
         boolean isReady = grid.isReady(node);
-        madeUp(node).forEach(finding -> findings.accept(finding + ", of " + node + " with " + where));
+        Optional<Observation> told = read(node);
+        told.map(cells -> Checker.invented(clients.history().copy(), cells))
+                .orElse(List.of())
+                .forEach(finding -> findings.accept(finding + ", of " + node + " with " + where));
         String fate = node.takeRefusal() ? "did not start" : isReady ? "went on" : "was not ready";
         clients.require(!node.hasFailed(), node + " has ended without saying why, for " + where);
-        figures.accept("rot: " + where + "; it " + fate);
+        figures.accept("rot: " + where + "; it " + fate
+                + told.map(cells -> ", and told " + cells.entries().size() + " cells")
+                        .orElse(""));
         wipe(node, step);
     }
 
     /** All clients have left it with the kill. It may refuse to be read, and lack what it had last. */
-    private List<String> madeUp(Victim node) throws InterruptedException {
+    private static Optional<Observation> read(Victim node) throws InterruptedException {
         try {
-            Observation told = Observation.of(node.sync(), Workload.MAPS);
-            return Checker.invented(clients.history().copy(), told);
+            return Optional.of(Observation.of(node.sync(), Workload.MAPS));
         } catch (IOException e) {
-            return List.of();
+            return Optional.empty();
         }
     }
 

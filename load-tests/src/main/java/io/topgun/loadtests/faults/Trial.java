@@ -145,6 +145,7 @@ final class Trial implements AutoCloseable {
         Sampler sampler = new Sampler(grid, liveMin(step) > 0);
         Map<Victim, Integer> downings = new HashMap<>();
         grid.nodes().forEach(node -> downings.put(node, node.downings()));
+        int nodesBefore = grid.nodes().size();
         int known = grid.ever().size();
         boolean areAllNew = faults.make(step);
         grid.ever().stream().skip(known).forEach(added -> downings.put(added, 0));
@@ -166,7 +167,11 @@ final class Trial implements AutoCloseable {
             found.add("placement: " + sampler.seen());
         }
         if (step.fault() != Fault.KILL_ALL) { // those who start at once may begin apart, and give way
-            found.addAll(tooManyEnded(step, isUndisturbed, downings));
+            found.addAll(tooManyEnded(
+                    step,
+                    isUndisturbed,
+                    downings,
+                    Math.max(nodesBefore, grid.nodes().size())));
         }
         checkSelections(found);
         found.addAll(faults.takeFindings());
@@ -233,13 +238,14 @@ final class Trial implements AutoCloseable {
     /**
      * No fault takes more than half of the nodes, so no more may end for it; by how often each had ended before.
      */
-    private List<String> tooManyEnded(Schedule.Step step, boolean isUndisturbed, Map<Victim, Integer> downings) {
+    private List<String> tooManyEnded(
+            Schedule.Step step, boolean isUndisturbed, Map<Victim, Integer> downings, int nodes) {
         List<Victim> ended = downings.keySet().stream()
                 .filter(node -> node.downings() > downings.getOrDefault(node, 0))
                 .toList();
         boolean mayNone = (step.fault().mayEndNone() && step.churn() == Schedule.Churn.NONE)
                 || (step.fault().leavesOthersInTouch() && isUndisturbed);
-        int endedMax = mayNone ? 0 : downings.size() / 2;
+        int endedMax = mayNone ? 0 : nodes / 2;
         return ended.size() > endedMax ? List.of("ended: " + ended + " of " + downings.size()) : List.of();
     }
 
