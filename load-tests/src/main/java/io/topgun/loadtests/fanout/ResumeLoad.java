@@ -18,7 +18,8 @@ record ResumeLoad(int clients, int missed) {
         List<Entry> entries = new ArrayList<>();
         for (long i = first; i < first + missed; i++) {
             byte[] value = new CborWriter().bytes(Listeners.payload(i).array()).toByteArray();
-            entries.add(new Entry("m", TopGunRejoined.key(i), ValueCell.set(clock.next(), value, Life.FOREVER)));
+            entries.add(new Entry(
+                    TopGunRejoined.MAP, TopGunRejoined.key(i), ValueCell.set(clock.next(), value, Life.FOREVER)));
         }
         CborWriter out = new CborWriter();
         BlockCodec.write(out, entries);

@@ -25,7 +25,7 @@ import java.util.Map;
 
 /** Our node: everybody comes back with the positions up to which they have everything. */
 final class TopGunRejoined implements Rejoinable {
-    private static final String MAP = "bench-resume";
+    static final String MAP = "bench-resume";
     /** More than are missed at a time, so that no change takes the place of another. */
     private static final int KEYS = 2_000;
 

@@ -29,6 +29,11 @@ interface Store extends AutoCloseable {
     /** What the processes that store have used. */
     ProcessUsage usage() throws IOException;
 
+    /** What its clients have taken so far. */
+    default long generatorCpuMicros() throws IOException {
+        return ProcessUsage.of(ProcessHandle.current().pid()).cpuMicros();
+    }
+
     /** Bytes of all connections so far, both ways; 0 where there are none that can be counted. */
     default long wireBytes() {
         return 0;

@@ -22,7 +22,7 @@ final class StoreContender implements Contender<WriteLoad> {
     @Override
     public Sample run(WriteLoad load, Duration time) throws IOException, InterruptedException {
         ProcessUsage before = store.usage();
-        ProcessUsage generatorBefore = ProcessUsage.of(ProcessHandle.current().pid());
+        long generatorBefore = store.generatorCpuMicros();
         long bytesBefore = store.wireBytes();
         Loop loop = load.pace() == WriteLoad.Pace.CLOSED
                 ? new ClosedLoop(load.opsPerFrame(), time)
@@ -30,7 +30,7 @@ final class StoreContender implements Contender<WriteLoad> {
         List<Store.Connection> all = store.connections();
         Loop.Outcome outcome = loop.run(all.subList(0, Math.min(load.connections(), all.size())));
         ProcessUsage after = store.usage();
-        ProcessUsage generatorAfter = ProcessUsage.of(ProcessHandle.current().pid());
+        long generatorAfter = store.generatorCpuMicros();
         store.rest();
         double ops = Math.max(1.0, (double) outcome.frames() * load.opsPerFrame());
         if (load.pace() == WriteLoad.Pace.CLOSED) {
@@ -40,7 +40,7 @@ final class StoreContender implements Contender<WriteLoad> {
                 .with(Metric.RATE, ops / outcome.seconds())
                 .with(store.nanos(outcome.nanos()))
                 .with(before, after, ops)
-                .with(Metric.GENERATOR, (generatorAfter.cpuMicros() - generatorBefore.cpuMicros()) / ops)
+                .with(Metric.GENERATOR, (generatorAfter - generatorBefore) / ops)
                 .with(Metric.LAG, outcome.lagNanos() / 1e6);
         long bytes = store.wireBytes() - bytesBefore;
         return bytes == 0 ? sample : sample.with(Metric.BYTES, bytes / ops);

@@ -90,6 +90,11 @@ final class ZeroStore implements Store {
     }
 
     @Override
+    public long generatorCpuMicros() throws IOException {
+        return Store.super.generatorCpuMicros() + ProcessUsage.of(clients.pid()).cpuMicros();
+    }
+
+    @Override
     public String prove() {
         JsonNode stored = ask(PROVER, JSON.nullNode()).join();
         List<Puts.Put> last = writers.stream().flatMap(Puts::last).toList();
