@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -224,19 +225,34 @@ class HttpServerIT extends HttpByHand {
         }
     }
 
-    @Test
-    void shouldRefuseAnotherVersionOfWebSocket() throws Exception {
-        String upgrade = """
+    private static String upgrade(int version) {
+        return """
                 GET /sync HTTP/1.1
                 Host: x
                 Upgrade: websocket
                 Connection: Upgrade
-                Sec-WebSocket-Version: 8
+                Sec-WebSocket-Version: %d
                 Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==
 
-                """;
+                """.formatted(version).replace("\n", "\r\n");
+    }
+
+    /** Each kept a buffer for good, and wrote a stack trace into the log. */
+    @Test
+    void shouldEndAConnectionThatSendsMoreBeforeItsHandshakeIsAnswered() throws Exception {
+        for (String early : List.of(upgrade(13) + "x", get("/health/live") + upgrade(13) + upgrade(13) + "x")) {
+            try (Socket socket = connect()) {
+                send(socket, early);
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }
+        }
+        await().during(Duration.ofSeconds(1)).until(() -> !node.output().contains("a connection fails"));
+    }
+
+    @Test
+    void shouldRefuseAnotherVersionOfWebSocket() throws Exception {
         try (Socket socket = connect()) {
-            send(socket, upgrade.replace("\n", "\r\n"));
+            send(socket, upgrade(8));
             String head = head(socket.getInputStream());
             assertTrue(head.startsWith("HTTP/1.1 426"), head);
             assertTrue(head.toLowerCase(Locale.ROOT).contains("sec-websocket-version: 13"), head);

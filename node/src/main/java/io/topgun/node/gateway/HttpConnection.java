@@ -133,7 +133,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
 
         @Override
-        public void channelRead(ChannelHandlerContext from, Object request) {
+        public void channelRead(ChannelHandlerContext from, Object message) {
+            if (!(message instanceof FullHttpRequest request)) { // sent before a handshake was answered: RFC 6455, 4.1
+                ReferenceCountUtil.release(message);
+                from.close();
+                return;
+            }
             deadline.met();
             waitingBytes = waiting == 0 ? 0 : waitingBytes;
             isCutOff |= waiting == WAITING_MAX || waitingBytes > WAITING_BYTES_MAX;
@@ -141,7 +146,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 ReferenceCountUtil.release(request);
             } else {
                 waiting++;
-                waitingBytes += HttpMessages.heapBytes((FullHttpRequest) request);
+                waitingBytes += HttpMessages.heapBytes(request);
                 from.fireChannelRead(request);
             }
         }
@@ -297,6 +302,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                     .addListener(done -> from.close());
             return;
         }
+        ended = true; // for requests that wait behind this one
         int messageBytesMax = shared.sync().settings().limits().frameBytesMax();
         WebSocketServerHandshaker handshaker = new WebSocketServerHandshaker13(
                 SYNC, shared.sync().subprotocols(), WebSocketFrames.decoderConfig(messageBytesMax));
