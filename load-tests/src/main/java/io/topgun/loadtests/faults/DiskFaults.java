@@ -72,6 +72,7 @@ final class DiskFaults {
 
     /** The node may refuse to start, stop writing or go on, but must tell nobody anything wrong. Then its disk is replaced. */
     void rot(Victim node, Schedule.Step step) throws IOException, InterruptedException {
+        awaitLock(step); // else the others found a group, and this one is just getting its vote when its disk goes
         node.kill();
         String where = Rot.flipBit(node.data(), new Random(step.holdMs()));
         node.start(node.data(), step.snapshotEvery());

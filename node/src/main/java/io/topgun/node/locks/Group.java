@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,7 @@ final class Group {
 
     Group(Path dir, long storeId, Directory directory, LockPost post, BooleanSupplier isSettled) {
         this.census = new Census(isSettled);
-        this.seat = new Seat(dir, storeId, post);
+        this.seat = new Seat(dir, storeId, post, isSettled);
         this.storeId = storeId;
         this.directory = directory;
         this.post = post;
@@ -174,22 +175,18 @@ final class Group {
 
     private boolean allCome(Standing group, Set<Long> voters) throws IOException {
         ClusterView view = directory.view();
-        return view.isComplete() && allCome(group, voters, view.nodes());
-    }
-
-    private boolean allCome(Standing group, Set<Long> voters, List<NodeInfo> nodes) throws IOException {
-        return invite(group, voters, nodes)
-                .containsAll(nodes.stream().map(NodeInfo::storeId).toList());
+        Set<Long> all = view.nodes().stream().map(NodeInfo::storeId).collect(Collectors.toSet());
+        return view.isComplete() && invite(group, voters, view).containsAll(all);
     }
 
     private NodeInfo first() {
         return directory.view().nodes().getFirst();
     }
 
-    /** Invites nodes, each time, as one may have ended, or lost its disk; gives those that take part, by their stores. */
-    private Set<Long> invite(Standing group, Set<Long> voters, List<NodeInfo> nodes) throws IOException {
+    /** Invites all nodes, each time, as one may have ended, or lost its disk; gives those that take part, by their stores. */
+    private Set<Long> invite(Standing group, Set<Long> voters, ClusterView view) throws IOException {
         List<NodeInfo> others =
-                nodes.stream().filter(node -> node.storeId() != storeId).toList();
+                view.nodes().stream().filter(node -> node.storeId() != storeId).toList();
         List<CompletableFuture<LockPost.Part>> answers = others.stream()
                 .map(node -> post.invite(node, group, voters.contains(node.storeId())))
                 .toList();
@@ -219,7 +216,7 @@ final class Group {
                     "A node has no vote, as it is in a group that nobody leads: DATA/locks/*/{}",
                     there.group().id());
         }
-        return isOne;
+        return isOne && !there.isStarting();
     }
 
     /** Where this node decides, has those vote who should; to be called again and again. */
@@ -261,8 +258,7 @@ final class Group {
         if (!here.isLeader() || !here.standing().hasDecided()) {
             return;
         }
-        Set<Long> present =
-                invite(here.standing(), here.voters(), directory.view().nodes());
+        Set<Long> present = invite(here.standing(), here.voters(), directory.view());
         Set<Long> voters = here.voters();
         ClusterView view = directory.view();
         List<NodeInfo> nodes = view.nodes().stream()
@@ -272,11 +268,10 @@ final class Group {
         if (wanted.isEmpty() || System.nanoTime() - noChangeBeforeNanos < 0) {
             return;
         }
-        Optional<Set<Long>> next =
-                Voters.step(voters, wanted.get(), storeId, view).map(step -> Voters.behind(voters, step, wanted.get()));
+        Optional<Long> next = Voters.step(voters, wanted.get(), storeId, view);
         if (next.isEmpty()) {
             handOn(here); // who leads cannot let itself go
-        } else if (areReady(here.standing(), voters, next.get(), view)) {
+        } else if (voters.contains(next.get()) || isReady(here.standing(), next.get())) {
             Optional<Set<Long>> agreeable = RollCall.agreeable(here, voters, next.get(), wanted.get());
             if (agreeable.isPresent()) {
                 change(here, agreeable.get());
@@ -284,11 +279,11 @@ final class Group {
         }
     }
 
-    private boolean areReady(Standing group, Set<Long> voters, Set<Long> next, ClusterView view) throws IOException {
-        List<NodeInfo> newcomers = view.nodes().stream()
-                .filter(node -> next.contains(node.storeId()) && !voters.contains(node.storeId()))
-                .toList();
-        return allCome(group, next, newcomers);
+    private boolean isReady(Standing group, long newcomer) throws IOException {
+        Optional<NodeInfo> node = directory.view().nodes().stream()
+                .filter(one -> one.storeId() == newcomer)
+                .findFirst();
+        return node.isPresent() && comes(group, post.invite(node.get(), group, true));
     }
 
     private void change(Raft here, Set<Long> next) throws IOException {

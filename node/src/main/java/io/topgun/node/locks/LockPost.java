@@ -45,8 +45,10 @@ final class LockPost implements RaftPost.Peers {
      * In which group a node takes part.
      *
      * @param isLed whether somebody decides there: it may be left of those who have lost their disks
+     * @param isStarting whether its replicas have not settled yet. It is given no vote then: it is busy, and who sees that it does not get
+     *     ready may take it away with its disk
      */
-    record Part(Standing group, boolean isLed) implements ClusterMessage {}
+    record Part(Standing group, boolean isLed, boolean isStarting) implements ClusterMessage {}
 
     /** The node of this store has begun to decide. Only a hint: who misses it finds that one by asking. */
     record Elected(UUID group, long leader) implements ClusterMessage {}

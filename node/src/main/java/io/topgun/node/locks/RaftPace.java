@@ -56,8 +56,6 @@ record RaftPace(LongSupplier elapsedNanos, int electionMs, long snapshotEvery) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, election(1));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, election(2));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STAND_AGAIN);
-        // From one voter to three. Ratis fears that newcomers give no vote (RATIS-1912); here they do (adr 16).
-        RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
         RaftServerConfigKeys.Rpc.setSleepTime(properties, ASK_AGAIN);
         // A second entry for each request, but by these alone a killed voter knows what was agreed on (adr 16).
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, true);

@@ -19,9 +19,14 @@ final class RollCall {
 
     private RollCall() {}
 
-    /** Has the voters write an entry; gives the next ones, or those behind another step to the same end, if enough have done so in time. */
-    static Optional<Set<Long>> agreeable(Raft leader, Set<Long> voters, Set<Long> next, Set<Long> wanted)
+    /**
+     * Has the voters write an entry; gives those behind a step, or behind another one to the same end, if enough have done so in time.
+     *
+     * @param step who is to come or go
+     */
+    static Optional<Set<Long>> agreeable(Raft leader, Set<Long> voters, long step, Set<Long> wanted)
             throws IOException {
+        Set<Long> next = Voters.behind(voters, step);
         long index = leader.nextIndex();
         long startNanos = System.nanoTime();
         var unused = leader.submit(NOTHING);

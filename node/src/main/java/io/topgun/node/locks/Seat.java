@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ final class Seat {
     private final Path dir;
     private final long storeId;
     private final LockPost post;
+    private final BooleanSupplier isSettled;
     private final Executor invitations = new ThreadPoolExecutor(
             0,
             1,
@@ -37,7 +39,8 @@ final class Seat {
     /** Invitations come every second; that they fail is said once. */
     private boolean isSilent;
 
-    Seat(Path dir, long storeId, LockPost post) {
+    Seat(Path dir, long storeId, LockPost post, BooleanSupplier isSettled) {
+        this.isSettled = isSettled;
         this.dir = dir;
         this.storeId = storeId;
         this.post = post;
@@ -125,7 +128,7 @@ final class Seat {
             Standing taken = take(invited, votes);
             note(invited);
             isSilent = false;
-            return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0);
+            return new LockPost.Part(taken, raft.isPresent() && raft.get().leader() != 0, !isSettled.getAsBoolean());
         } catch (IOException e) {
             if (!isSilent) {
                 LOG.warn("This node does not answer who decides about locks, because of {}: {}", dir, e.toString());

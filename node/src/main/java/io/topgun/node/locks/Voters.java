@@ -76,20 +76,8 @@ final class Voters {
                         .map(NodeInfo::storeId));
     }
 
-    /**
-     * The voters behind a {@link #step}. One who decides alone takes two at once: of two voters both are needed, and a newcomer whose disk
-     * was lost just then would have ended locks for good. Who is alone is a majority that knows of the change.
-     */
-    static Set<Long> behind(Set<Long> voters, long step, Set<Long> wanted) {
-        Set<Long> next = behind(voters, step);
-        if (voters.size() == 1) {
-            wanted.stream().filter(node -> !next.contains(node)).findFirst().ifPresent(next::add);
-        }
-        return next;
-    }
-
     /** With one who does not vote, or without one who does. */
-    private static Set<Long> behind(Set<Long> voters, long step) {
+    static Set<Long> behind(Set<Long> voters, long step) {
         Set<Long> next = new HashSet<>(voters);
         if (!next.remove(step)) {
             next.add(step);

@@ -55,6 +55,7 @@ class GroupTest {
         private final NodeId id;
         private final Group group;
         private volatile boolean isLeaving;
+        private volatile boolean isSettled = true;
         /** Whether the cluster has given it up. */
         private volatile boolean isLost;
         /** What Raft asks it waits for this. */
@@ -71,7 +72,8 @@ class GroupTest {
             String name = "node" + store;
             id = new NodeId(kit.system().address() + "/user/" + name, store);
             Directory directory = new GivenDirectory(this::view);
-            group = new Group(dir.resolve(name), store, directory, new LockPost(kit.system(), directory), () -> true);
+            group = new Group(
+                    dir.resolve(name), store, directory, new LockPost(kit.system(), directory), () -> isSettled);
             kit.spawn(nodeWith(Behaviors.receiveMessage(this::receive)), name);
         }
 
@@ -186,10 +188,15 @@ class GroupTest {
     }
 
     /** Each change that it holds up ends with another leader, who would choose it again. */
-    @Test
-    void shouldGiveNoVoteToANodeWhoseLogHasFailed() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveNoVoteToANodeWhoseLogHasFailedOrThatStarts(boolean starts) {
         Member leader = leaderOf(4);
-        members.getLast().failLog();
+        if (starts) {
+            members.getLast().isSettled = false;
+        } else {
+            members.getLast().failLog();
+        }
         present().filter(member -> member != leader).findFirst().orElseThrow().lose();
         members.add(new Member(5));
         await().atMost(WITHIN).until(() -> {
@@ -213,18 +220,6 @@ class GroupTest {
 
         assertTrue(retired.get());
         leaver.lose();
-        awaitLeader();
-    }
-
-    @Test
-    void shouldGiveLocksWhenTheFirstWhoGetsAVoteBesideTheOnlyVoterIsLostForGood() {
-        Member leader = leaderOf(1);
-        members.addAll(List.of(new Member(2), new Member(3)));
-        await().pollInterval(Duration.ofMillis(1)).atMost(WITHIN).until(() -> {
-            leader.group.watch();
-            return leader.group.raft().orElseThrow().voters().contains(2L);
-        });
-        members.get(1).lose();
         awaitLeader();
     }
 

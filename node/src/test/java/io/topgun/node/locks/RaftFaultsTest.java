@@ -2,7 +2,6 @@ package io.topgun.node.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.HashSet;
@@ -15,12 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Voters change all the time, while servers are cut off behind any message and then restarted. The threads' timing is not the seed's. */
@@ -43,7 +38,7 @@ class RaftFaultsTest extends RaftServers {
         for (int round = 0; round < ROUNDS; round++) {
             Raft leader = awaitLeader();
             cutOffBehind(random.nextInt(16), random.nextLong(SERVERS) + 1);
-            changeWhileAsked(leader, withOrWithout(leader, random.nextLong(SERVERS) + 1));
+            changeWhileAsked(leader, random.nextLong(SERVERS) + 1);
             cutOffNobody();
             for (long store : List.copyOf(deaf)) {
                 stop(store);
@@ -53,37 +48,6 @@ class RaftFaultsTest extends RaftServers {
             deaf.clear();
         }
         assertFalse(fences.isEmpty());
-        for (String lock : Set.copyOf(fences.keySet())) {
-            reviveUntil(() -> confirms(lock));
-        }
-    }
-
-    static Stream<Arguments> momentsAndServers() {
-        return IntStream.range(0, 20)
-                .boxed()
-                .flatMap(questions -> Stream.of(1L, 2L).map(store -> Arguments.of(questions, store)));
-    }
-
-    /** The first comes back, as nothing goes without it before the change; the second does not. */
-    @ParameterizedTest
-    @MethodSource("momentsAndServers")
-    void shouldDecideAgainWhenOneIsLostOnTheWayFromOneVoterToThree(int questions, long store) throws Exception {
-        voters = Set.of(1L);
-        for (long each = 1; each <= 3; each++) {
-            start(each);
-        }
-        fences.put("before", acquire("before", "ada"));
-        Raft leader = awaitLeader();
-        cutOffBehind(questions, store);
-        changeWhileAsked(leader, Set.of(1L, 2L, 3L));
-        cutOffNobody();
-        assertTrue(!deaf.isEmpty() || leader.voters().size() == 3, "The change was refused");
-        stop(store);
-        if (store == 1) {
-            start(store);
-            mute.clear();
-            deaf.clear();
-        }
         for (String lock : Set.copyOf(fences.keySet())) {
             reviveUntil(() -> confirms(lock));
         }
@@ -118,15 +82,11 @@ class RaftFaultsTest extends RaftServers {
     }
 
     /** Has a server vote that does not, or no longer that does. */
-    private Set<Long> withOrWithout(Raft leader, long store) throws IOException {
+    private void changeWhileAsked(Raft leader, long store) throws IOException {
         Set<Long> next = new HashSet<>(leader.voters());
         if (!next.add(store) && store != storeOf(leader)) {
             next.remove(store);
         }
-        return next;
-    }
-
-    private void changeWhileAsked(Raft leader, Set<Long> next) throws IOException {
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<Boolean> change = thread.submit(() -> leader.change(next));
             String lock = "lock " + locks++;

@@ -125,14 +125,6 @@ class VotersTest {
         assertEquals(Optional.empty(), Voters.step(Set.of(1L, 2L, 3L, 9L), wanted, 3, view));
     }
 
-    @Test
-    void shouldGoFromOneToThreeAtOnce() {
-        assertEquals(Set.of(1L, 2L, 3L), Voters.behind(Set.of(1L), 2, Set.of(1L, 2L, 3L)));
-        assertEquals(3, Voters.behind(Set.of(1L), 2, Set.of(1L, 2L, 3L, 4L, 5L)).size());
-        assertEquals(Set.of(1L, 2L), Voters.behind(Set.of(1L), 2, Set.of(2L)));
-        assertEquals(Set.of(1L, 2L, 3L, 4L), Voters.behind(Set.of(1L, 2L, 3L), 4, Set.of(1L, 2L, 3L, 4L, 5L)));
-    }
-
     @ParameterizedTest
     @CsvSource({"2, 3", "3, 2"})
     void shouldFirstLetGoOfAVoterWhoseStoreHasFailed(long failed, long sound) {
