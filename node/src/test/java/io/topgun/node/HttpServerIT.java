@@ -121,6 +121,7 @@ class HttpServerIT extends HttpByHand {
         "400, 'POST /a%2Fb/../backup HTTP/1.1'",
         "400, 'GET /a/.%2E/health/live HTTP/1.1'",
         "404, 'GET /..a/...?b=/../ HTTP/1.1'",
+        "400, 'POST /entry HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: abc'",
         "505, 'GET / HTTP/9.9'",
         "501, 'BREW /pot HTTP/1.1'",
         "405, 'DELETE /health/live HTTP/1.1'",

@@ -33,8 +33,10 @@ final class WholeRequests extends HttpObjectAggregator {
                 || super.isContentLengthInvalid(start, bodyBytesMax);
     }
 
+    /** The length of a request that could not be read may be no number. */
     private static boolean hasBody(HttpMessage start) {
-        return HttpUtil.isTransferEncodingChunked(start) || HttpUtil.getContentLength(start, 0L) > 0;
+        return start.decoderResult().isSuccess()
+                && (HttpUtil.isTransferEncodingChunked(start) || HttpUtil.getContentLength(start, 0L) > 0);
     }
 
     @Override
