@@ -49,6 +49,7 @@ final class ClockGuard {
     void follow(long wallMs, long steadyMs) {
         if (!hasStepped(wallMs, steadyMs)) {
             offsetMs = wallMs - steadyMs;
+            isTold = false;
             doubt = Optional.empty();
         } else if (doubt.isPresent() && steadyMs >= doubt.get().untilMs()) {
             offsetMs = doubt.get().offsetMs();

@@ -82,6 +82,16 @@ class NodeClockTest {
     }
 
     @Test
+    void shouldBelieveOnlyOlderNodesAgainOnceItsClockWasSetRight() {
+        clock.compare(START - 3_600_000, 1, true);
+        wallMs -= 3_600_000;
+        pass(10_000);
+        wallMs += 100_000;
+        clock.compare(wallMs, 1, false);
+        assertTrue(clock.fault().orElseThrow().contains("it stepped by 100 s"));
+    }
+
+    @Test
     void shouldFollowAClockThatDrifts() {
         for (int i = 0; i < 1_000; i++) {
             wallMs += 500;
