@@ -20,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,7 @@ final class RaftMemory {
         if (!isNew() || term > 0) {
             mendVote(self);
             mendSnapshot();
+            removeDrafts();
         }
     }
 
@@ -88,6 +90,15 @@ final class RaftMemory {
             Files.move(ofRatis.resolve(Collections.max(List.of(aside))), snapshots);
         }
         Files.createDirectories(snapshots);
+    }
+
+    /** What is left of snapshots whose receiving or writing broke off: each has another name, and Ratis removes none. */
+    private void removeDrafts() throws IOException {
+        Path received = ofRatis.resolve("tmp");
+        if (Files.isDirectory(received)) {
+            FileUtils.deleteFully(received);
+        }
+        WholeFile.removeDrafts(ofRatis.resolve("sm"));
     }
 
     /** Before a snapshot takes the place of this entry. Ratis notes it too late for that, and goes on if it cannot. */

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -187,6 +189,17 @@ class RaftMemoryTest extends RaftServers {
         remove(1, "current", "log_*");
         Files.move(file(1, "sm"), file(1, "sm.tmp20261229-110000_000"));
         start(1);
+        assertEquals(fence, acquire("a", "ada"));
+    }
+
+    @Test
+    void shouldRemoveWhatIsLeftOfSnapshotsThatWereNeverWhole() throws IOException {
+        long fence = acquireAlone();
+        stop(1);
+        Path received = Files.createDirectories(file(1, "tmp/snapshot-1")).resolve("snapshot.1_900");
+        List<Path> halves = List.of(Files.createFile(received), Files.createFile(file(1, "sm/snapshot.1_800.new")));
+        start(1);
+        assertEquals(List.of(), halves.stream().filter(Files::exists).toList());
         assertEquals(fence, acquire("a", "ada"));
     }
 
