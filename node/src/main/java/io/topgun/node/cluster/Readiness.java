@@ -34,7 +34,7 @@ public final class Readiness {
     private final Directory directory;
     private final int replicas;
     private final Supplier<Awaited> awaited;
-    private final CompletableFuture<Void> whenSettled;
+    private final CompletableFuture<Void> whenSettled = new CompletableFuture<>();
 
     /** Whether this node leaves a cluster that goes on; one that is cut off sees none any more in the end. */
     private volatile boolean othersStay;
@@ -49,7 +49,7 @@ public final class Readiness {
         this.directory = directory;
         this.replicas = replicas;
         this.awaited = awaited;
-        this.whenSettled = when(view -> isSettled(view, replicas));
+        var unused = when(view -> isSettledOnce() || isSettled(view, replicas)).thenAccept(whenSettled::complete);
     }
 
     private CompletableFuture<Void> when(Predicate<ClusterView> what) {
@@ -170,7 +170,7 @@ public final class Readiness {
 
     /** Whether {@link #whenSettled} is complete. */
     public boolean isSettledOnce() {
-        return whenSettled.toCompletableFuture().isDone();
+        return whenSettled.isDone();
     }
 
     private Optional<String> whyNotWhole(ClusterView view) {
