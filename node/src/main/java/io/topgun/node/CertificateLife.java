@@ -27,8 +27,8 @@ final class CertificateLife implements MeterBinder {
     /** Reads the files, and waits for them. */
     void look() {
         try {
-            leftSeconds =
-                    Duration.between(Instant.now(), TlsFiles.validUntil(tlsDir)).toSeconds();
+            leftSeconds = Duration.between(Instant.now(), TlsFiles.read(tlsDir).validUntil())
+                    .toSeconds();
         } catch (SettingsException e) { // as after a renewal that went wrong
             leftSeconds = 0;
         }

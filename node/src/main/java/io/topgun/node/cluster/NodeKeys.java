@@ -1,15 +1,21 @@
 package io.topgun.node.cluster;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
+import io.topgun.node.settings.SettingsException;
 import io.topgun.node.settings.TlsFiles;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.event.NoMarkerLogging;
+import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
-import org.apache.pekko.remote.artery.tcp.ssl.RotatingKeysSSLEngineProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -21,59 +27,79 @@ import scala.Option;
 public final class NodeKeys implements SSLEngineProvider {
     private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
 
-    private static final String TTL = "ssl-context-cache-ttl";
+    private static final Duration READ_EVERY = Duration.ofMinutes(5);
+    private static final String PROTOCOL = "TLSv1.3";
 
-    private final Config config;
-    private RotatingKeysSSLEngineProvider good;
-    private long readNanos = System.nanoTime();
+    private final Path dir;
+    private volatile SSLContext context;
 
-    /** As Pekko makes it. */
+    /** As Pekko makes it. Engines are asked for on the threads of actors, which must not wait for a disk. */
     public NodeKeys(ActorSystem system) {
-        this(system.settings().config().getConfig("pekko.remote.artery.ssl.rotating-keys-engine"));
+        this(Path.of(system.settings().config().getString("topgun.cluster.tls-dir")));
+        var blocking = system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
+        var unused = system.scheduler().scheduleWithFixedDelay(READ_EVERY, READ_EVERY, this::readAgain, blocking);
     }
 
-    NodeKeys(Config config) {
-        this.config = config;
-        this.good = read();
+    NodeKeys(Path dir) {
+        this.dir = dir;
+        this.context = contextOf(TlsFiles.read(dir));
     }
 
-    private RotatingKeysSSLEngineProvider read() {
-        var unused = TlsFiles.validUntil(Path.of(config.getString("secret-mount-point")));
-        var keys = new RotatingKeysSSLEngineProvider(
-                config.withValue(TTL, ConfigValueFactory.fromAnyRef("10000 days")), NoMarkerLogging.getInstance());
-        var unusedContext = keys.getSSLContext(); // now, or it would read the files when somebody connects
-        return keys;
-    }
-
-    synchronized SSLEngineProvider current() {
-        if (System.nanoTime() - readNanos >= config.getDuration(TTL).toNanos()) {
-            readNanos = System.nanoTime();
-            try {
-                good = read();
-            } catch (RuntimeException e) { // whatever half of a renewal may lead to
-                LOG.error("Other nodes are shown the certificate from before. {}", e.getMessage());
-            }
+    void readAgain() {
+        try {
+            context = contextOf(TlsFiles.read(dir));
+        } catch (RuntimeException e) { // whatever half of a renewal may lead to
+            LOG.error("Other nodes are shown the certificate from before. {}", e.getMessage());
         }
-        return good;
+    }
+
+    private static SSLContext contextOf(TlsFiles files) {
+        try {
+            char[] noPassword = {}; // it never leaves the memory
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            store.setKeyEntry("own", files.key(), noPassword, new Certificate[] {files.own(), files.authority()});
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(store, noPassword);
+            SSLContext context = SSLContext.getInstance(PROTOCOL);
+            context.init(keys.getKeyManagers(), new TrustManager[] {new NodeTrust(files)}, null);
+            return context;
+        } catch (IOException | GeneralSecurityException e) {
+            throw new SettingsException("Invalid setting: the files in topgun.cluster.tls-dir lead to " + e);
+        }
     }
 
     @Override
     public SSLEngine createServerSSLEngine(String hostname, int port) {
-        return current().createServerSSLEngine(hostname, port);
+        SSLEngine engine = engine(hostname, port);
+        engine.setUseClientMode(false);
+        engine.setNeedClientAuth(true);
+        return engine;
     }
 
     @Override
     public SSLEngine createClientSSLEngine(String hostname, int port) {
-        return current().createClientSSLEngine(hostname, port);
+        SSLEngine engine = engine(hostname, port);
+        engine.setUseClientMode(true);
+        return engine;
     }
 
+    private SSLEngine engine(String hostname, int port) {
+        SSLEngine engine = context.createSSLEngine(hostname, port);
+        engine.setEnabledProtocols(new String[] {PROTOCOL});
+        engine.setEnabledCipherSuites(new String[] {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"});
+        return engine;
+    }
+
+    /** {@link NodeTrust} has done that. */
     @Override
     public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
-        return current().verifyClientSession(hostname, session);
+        return Option.empty();
     }
 
+    /** {@link NodeTrust} has done that. */
     @Override
     public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
-        return current().verifyServerSession(hostname, session);
+        return Option.empty();
     }
 }

@@ -128,7 +128,7 @@ public record NodeSettings(
         if (dir.isEmpty()) {
             return config;
         }
-        var unused = TlsFiles.validUntil(Path.of(dir));
+        var unused = TlsFiles.read(Path.of(dir)); // now, to tell the operator in one line
         return config.withValue("pekko.remote.artery.transport", ConfigValueFactory.fromAnyRef("tls-tcp"));
     }
 
