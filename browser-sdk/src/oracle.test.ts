@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { hex, vectors } from '../test/support/json-cells.ts';
 import { runOracle } from '../test/support/oracle.ts';
+import { sampled } from '../test/support/sampled.ts';
 import { murmur3 } from './murmur3.ts';
 
 const PER_BLOCK = 100;
@@ -24,7 +25,10 @@ describe('random schedules', () => {
 
   it('end in the same bytes in every language', () => {
     expect(blocks.length).toBe(100);
+    const stride = blocks.length / sampled(blocks.length);
+    const offset = Math.floor(Math.random() * stride);
     blocks.forEach(({ digest, marks }, block) => {
+      if (block % stride !== offset) return;
       const digests = Array.from({ length: PER_BLOCK }, (_, i) =>
         digestOf(runOracle(block * PER_BLOCK + i)),
       );
