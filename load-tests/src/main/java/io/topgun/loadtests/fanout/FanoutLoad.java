@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 record FanoutLoad(int subscribers, Pace pace) {
 
     enum Pace {
-        /** A single change, 20 times a second. */
+        /** A single change, 20 times a second; less often where that would be more than {@value #SINGLES_PER_SECOND_MAX} deliveries. */
         SINGLE("single", 1, 20),
         /** Eight changes at once, 20 times a second. */
         EIGHT("8 per tick", 8, 20),
@@ -16,6 +16,9 @@ record FanoutLoad(int subscribers, Pace pace) {
         LOADED("loaded", 1, 0),
         /** A single change, a thousand times a second: far more often than a server gets round its sockets. */
         STREAM("1,000 a second", 1, 1_000);
+
+        /** A quarter of what one thread can write to sockets: beyond it a change would wait for the one before, and the queue be timed. */
+        private static final int SINGLES_PER_SECOND_MAX = 20_000;
 
         private final String title;
         private final int changes;
@@ -34,10 +37,12 @@ record FanoutLoad(int subscribers, Pace pace) {
         /** Publishes for a while at the times that are due, whether or not what came before has arrived. */
         void publish(Broadcaster.Publisher publisher, Group group, long startNanos, Duration time)
                 throws IOException, InterruptedException {
-            long ticks = Math.max(1, time.toMillis() * perSecond / 1000);
+            int rate =
+                    this == SINGLE ? Math.clamp(SINGLES_PER_SECOND_MAX / group.subscribers(), 1, perSecond) : perSecond;
+            long ticks = Math.max(1, time.toMillis() * rate / 1000);
             long giveUpNanos = startNanos + 2 * time.toNanos(); // a server that cannot follow would take minutes
             for (long tick = 0; tick < ticks && (this != STREAM || System.nanoTime() < giveUpNanos); tick++) {
-                long due = startNanos + tick * 1_000_000_000 / perSecond;
+                long due = startNanos + tick * 1_000_000_000 / rate;
                 for (long wait = due - System.nanoTime(); wait > 0; wait = due - System.nanoTime()) {
                     LockSupport.parkNanos(wait);
                 }
@@ -45,7 +50,7 @@ record FanoutLoad(int subscribers, Pace pace) {
             }
         }
 
-        /** Times a second; 0: as fast as it goes. */
+        /** Times a second at most; 0: as fast as it goes. */
         int perSecond() {
             return perSecond;
         }

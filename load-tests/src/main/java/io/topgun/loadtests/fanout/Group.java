@@ -111,9 +111,11 @@ final class Group {
         return (int) (number % WINDOW_MAX);
     }
 
-    /** So that a number that came twice and one that did not come show. */
+    /** Not linear, or numbers that came twice could make up for others that did not come. */
     private static long mix(long number) {
-        return (number + 1) * 0x9E3779B97F4A7C15L;
+        long mixed = (number + 1) * 0x9E3779B97F4A7C15L;
+        mixed = (mixed ^ (mixed >>> 32)) * 0x9E3779B97F4A7C15L;
+        return mixed ^ (mixed >>> 29);
     }
 
     /** A subscriber got a change. */
