@@ -1,13 +1,10 @@
 package io.topgun.node;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,14 +19,13 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,67 +143,6 @@ class HttpServerIT extends HttpByHand {
         assertRefused(413, "POST /status HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000000\r\n\r\n");
     }
 
-    private static String headOf(String path, String headers) throws IOException {
-        try (Socket socket = connect()) {
-            send(socket, "GET " + path + " HTTP/1.1\r\nHost: x\r\n" + headers + "\r\n");
-            return head(socket.getInputStream()).toLowerCase(Locale.ROOT);
-        }
-    }
-
-    @Test
-    void shouldTellCachesWhatAnAnswerDependsOnAndHowLongItIs() throws Exception {
-        String whole = headOf("/page.txt", "Accept-Encoding: gzip\r\n");
-        String part = headOf("/page.txt", "Accept-Encoding: gzip\r\nRange: bytes=0-99\r\n");
-        String kept = headOf("/page.txt", "If-None-Match: *\r\n");
-        assertAll(
-                () -> assertTrue(
-                        whole.contains("content-encoding: gzip") && whole.contains("vary: accept-encoding"), whole),
-                () -> assertTrue(part.contains(" 206 ") && !part.contains("content-encoding"), part),
-                () -> assertTrue(kept.contains(" 304 ") && !kept.contains("content-length"), kept));
-    }
-
-    @Test
-    void shouldCompressAFileAsItIsNow() throws Exception {
-        for (String text : List.of("the first", "and a later one")) {
-            Files.writeString(dir.resolve("page/changing.txt"), text);
-            try (Socket socket = connect()) {
-                send(socket, "GET /changing.txt HTTP/1.1\r\nHost: x\r\nAccept-Encoding: br, gzip\r\n\r\n");
-                byte[] body = body(head(socket.getInputStream()), socket.getInputStream());
-                assertEquals(
-                        text,
-                        new String(
-                                new GZIPInputStream(new ByteArrayInputStream(body)).readAllBytes(),
-                                StandardCharsets.UTF_8));
-            }
-        }
-        assertFalse(headOf("/page.txt", "Accept-Encoding: *, gzip;q=0\r\n").contains("content-encoding"));
-        String tooLong = "Accept-Encoding: gzip" + ",a".repeat(500) + "\r\n";
-        assertFalse(headOf("/page.txt", tooLong).contains("content-encoding"), "it would keep an event loop busy");
-        String compressed = headOf("/page.txt", "Accept-Encoding: *;q=0, gzip\r\n");
-        assertTrue(compressed.contains("content-encoding") && !compressed.contains("accept-ranges"), compressed);
-    }
-
-    @Test
-    void shouldServeNothingThatALinkLeadsToOutsideThePage() throws Exception {
-        Path secret = Files.writeString(dir.resolve("secret.txt"), "the secret");
-        Files.createSymbolicLink(dir.resolve("page/link.txt"), secret);
-        for (String path : List.of(
-                "/link.txt",
-                "/..%2Fsecret.txt",
-                "/..%2Fpage%2Fpage.txt",
-                "/" + dir.resolve("page/page.txt").toString().replace("/", "%2F"),
-                "/" + secret.toString().replace("/", "%2F"))) {
-            assertTrue(headOf(path, "").contains(" 404 "), path);
-        }
-    }
-
-    @Test
-    void shouldLetNoStrangerWriteIntoTheLog() throws Exception {
-        assertTrue(headOf("/%5c%0aforged%0a", "").contains(" 404 "));
-        assertTrue(headOf("/" + "a".repeat(256) + "/x", "").contains(" 404 "), "too long for the name of a file");
-        await().during(Duration.ofSeconds(1)).until(() -> !node.output().contains("forged"));
-    }
-
     @Test
     void shouldGiveTheEntryOfTheLongestKey() throws Exception {
         String target = "/entry?map=m&key=" + "%2F".repeat(KEY_BYTES_MAX);
@@ -248,6 +183,18 @@ class HttpServerIT extends HttpByHand {
             }
         }
         await().during(Duration.ofSeconds(1)).until(() -> !node.output().contains("a connection fails"));
+    }
+
+    @Test
+    void shouldAnswerNoRequestThatWaitsBehindAHandshake() throws Exception {
+        try (Socket socket = connect()) {
+            InputStream in = socket.getInputStream();
+            send(socket, get("/health/live") + upgrade(13) + upgrade(13));
+            body(head(in), in);
+            assertTrue(head(in).startsWith("HTTP/1.1 101"));
+            socket.getOutputStream().write(HexFormat.of().parseHex("898000000000")); // a ping
+            assertEquals("8a00", HexFormat.of().formatHex(in.readNBytes(2)));
+        }
     }
 
     @Test

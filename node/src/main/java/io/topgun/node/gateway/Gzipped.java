@@ -35,7 +35,8 @@ final class Gzipped {
 
     private final Map<Path, SoftReference<Kept>> kept = new HashMap<>();
 
-    private record Kept(FileTime modified, long fileBytes, ByteString bytes) {}
+    /** With the time of its last change that the kernel keeps: the other one is set by who unpacks it. */
+    private record Kept(FileTime changed, long fileBytes, ByteString bytes) {}
 
     /** The answer that has a whole file, compressed if that is wanted and worth it; any other as it is. */
     HttpResponse of(HttpRequest request, Path file, HttpResponse plain) {
@@ -66,11 +67,11 @@ final class Gzipped {
 
     private synchronized ByteString bytes(Path file, long length) {
         try {
-            FileTime modified = Files.getLastModifiedTime(file);
+            FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
             Kept known =
                     Optional.ofNullable(kept.get(file)).map(SoftReference::get).orElse(null);
-            if (known == null || !known.modified().equals(modified) || known.fileBytes() != length) {
-                known = new Kept(modified, length, compress(file));
+            if (known == null || !known.changed().equals(changed) || known.fileBytes() != length) {
+                known = new Kept(changed, length, compress(file));
                 kept.put(file, new SoftReference<>(known));
             }
             return known.bytes();

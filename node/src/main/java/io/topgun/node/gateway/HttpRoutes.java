@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -66,7 +67,12 @@ public final class HttpRoutes {
 
     /** The routes as a function that runs on the threads of a system. */
     Function<HttpRequest, CompletionStage<HttpResponse>> in(ActorSystem<?> system) {
-        var handler = route().handler(system);
+        return runOn(system.executionContext(), route(system), system);
+    }
+
+    static Function<HttpRequest, CompletionStage<HttpResponse>> runOn(
+            Executor threads, Route route, ActorSystem<?> system) {
+        var handler = route.handler(system);
         return request -> CompletableFuture.supplyAsync(
                         () -> {
                             try {
@@ -75,11 +81,11 @@ public final class HttpRoutes {
                                 return CompletableFuture.<HttpResponse>failedFuture(e);
                             }
                         },
-                        system.executionContext())
+                        threads)
                 .thenCompose(answer -> answer);
     }
 
-    private Route route() {
+    private Route route(ActorSystem<?> system) {
         Route fixed = concat(
                 pathPrefix(
                         "health",
@@ -93,7 +99,7 @@ public final class HttpRoutes {
                 path("backup", () -> post(() -> guarded(() -> notForPages(this::backup)))),
                 path("entry", () -> post(() -> authorized(() -> notForPages(this::entry)))),
                 pathPrefix("locks", () -> concat(put(this::locks), delete(this::locks))));
-        return pageDir.map(dir -> concat(fixed, new Page(dir).route())).orElse(fixed);
+        return pageDir.map(dir -> concat(fixed, new Page(dir).route(system))).orElse(fixed);
     }
 
     /** What strangers need not know wants a token, or where there are none a name of this machine: a page of theirs has another one. */

@@ -1,14 +1,16 @@
 package io.topgun.node.gateway;
 
-import static org.apache.pekko.http.javadsl.server.Directives.extractActorSystem;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.getFromFile;
 import static org.apache.pekko.http.javadsl.server.Directives.mapRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.mapResponse;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeader;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
+import static org.apache.pekko.http.javadsl.server.Directives.withExecutionContext;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,12 +18,16 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import org.apache.pekko.dispatch.Dispatchers;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
+import scala.concurrent.ExecutionContext;
 
 /** The files of a directory, for everybody. */
 final class Page {
@@ -44,16 +50,42 @@ final class Page {
 
     private static final HttpHeader REVALIDATE = RawHeader.create("Cache-Control", "no-cache");
 
+    private static final int THREADS = 4;
+    /** Requests and pieces; so many wait only while the directory hangs. */
+    private static final int WAITING_MAX = 10_000;
+
     private final Path dir;
     private final Gzipped gzipped = new Gzipped();
 
+    /** Its own: strangers may have them all wait for a directory that hangs, and the node has to go on. */
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("page-", 1).daemon().factory());
+
     Page(Path dir) {
         this.dir = dir;
+        threads.allowCoreThreadTimeOut(true);
     }
 
-    Route route() {
-        return get(() -> respondWithHeaders(
-                PAGE_HEADERS, () -> mapRequest(Page::withOneRange, () -> extractRequest(this::answer))));
+    /** Rejects what is no file of it. */
+    Route route(ActorSystem<?> system) {
+        var files = HttpRoutes.runOn(threads, files(), system);
+        return get(() -> extractRequest(request -> threads.getQueue().size() >= WAITING_MAX
+                ? complete(StatusCodes.SERVICE_UNAVAILABLE, "Too many wait for the files of the page.\n")
+                : onSuccess(
+                        files.apply(request),
+                        answer -> answer.status().equals(StatusCodes.NOT_FOUND) ? reject() : complete(answer))));
+    }
+
+    private Route files() {
+        return withExecutionContext(
+                ExecutionContext.fromExecutor(threads),
+                () -> respondWithHeaders(
+                        PAGE_HEADERS, () -> mapRequest(Page::withOneRange, () -> extractRequest(this::answer))));
     }
 
     private Route answer(HttpRequest request) {
@@ -92,15 +124,21 @@ final class Page {
     }
 
     private Route send(HttpRequest request, Path file, HttpHeader caching) {
+        Pieces pieces = new Pieces(file);
+        Route plain = mapRequest(
+                asked -> file.toString().endsWith(".html") ? withoutConditions(asked) : asked,
+                () -> getFromFile(file.toFile()));
         return respondWithHeader(
                 caching,
-                () -> extractActorSystem(system -> {
-                    Executor blocking = system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
-                    Pieces pieces = new Pieces(file);
-                    return mapResponse(
-                            plain -> gzipped.of(request, file, pieces.in(plain, blocking)),
-                            () -> getFromFile(file.toFile()));
-                }));
+                () -> mapResponse(answer -> gzipped.of(request, file, pieces.in(answer, threads)), () -> plain));
+    }
+
+    /**
+     * Pekko tells versions of a file by time and length. Reproducible builds give each the same time, and a page that names other assets
+     * is as long as before: a browser would keep the old one for good.
+     */
+    private static HttpRequest withoutConditions(HttpRequest request) {
+        return request.removeHeader("If-None-Match").removeHeader("If-Modified-Since");
     }
 
     /** Several would each be read by itself; who asks for them may be sent the whole (RFC 9110, 14.2). */
