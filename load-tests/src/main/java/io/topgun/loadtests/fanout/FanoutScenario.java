@@ -54,7 +54,7 @@ public final class FanoutScenario {
         return new Scenario<>(
                 "fanout",
                 "one writer, changes of " + Broadcaster.PAYLOAD_BYTES
-                        + " bytes to all subscribers; operations are changes delivered; who cannot follow 1,000 a second is sent fewer,"
+                        + " bytes to all subscribers; operations are changes delivered; single ones 20 times a second, to 5,000 four times; who cannot follow 1,000 a second is sent fewer,"
                         + " and its times would be worse"
                         + (leftOut.isEmpty() ? "" : "; too few files may be open for " + leftOut + " subscribers"),
                 loads,
@@ -119,7 +119,7 @@ public final class FanoutScenario {
     private static Entrant<FanoutLoad> netty() {
         return new Entrant<>(
                 NETTY,
-                "the line: a channel group, NIO, one flush for what came together; memory",
+                "the line: a channel group, NIO, as many event loops as ours, one flush for what came together; memory",
                 directory -> new FanoutContender(
                         new SocketBroadcaster(directory, Daemon.java(NettyBroadcast.class.getName()))));
     }

@@ -32,7 +32,9 @@ public final class NettyBroadcast {
 
     /** Serves until it is ended: {@code NettyBroadcast PORT}. */
     public static void main(String[] args) throws InterruptedException {
-        NioEventLoopGroup loops = new NioEventLoopGroup(Runtime.getRuntime().availableProcessors());
+        // As many as a node has. With one for each of two processors a frame takes up to twice the CPU time.
+        NioEventLoopGroup loops =
+                new NioEventLoopGroup(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
         new ServerBootstrap()
                 .group(loops)
                 .channel(NioServerSocketChannel.class)
