@@ -21,9 +21,14 @@ const SILENCE_MS = 3000;
 const MARK = 'data-kept-by="topgun-page"';
 const ASSET = /(?:src|href)="(\/[^"]+)"/g;
 
+/** No answer, or that of a proxy whose nodes are down. */
+function isFailure(page: Response): boolean {
+  return page.type === 'error' || page.status >= 500;
+}
+
 /** Puts the page and what it names in the cache, and takes out what it no longer names. */
 async function keep(page: Response): Promise<void> {
-  if (!page.ok) return;
+  if (isFailure(page)) return;
   const html = await page.clone().text();
   if (!html.includes(MARK)) {
     await caches.delete(CACHE);
@@ -51,8 +56,7 @@ async function answer(event: FetchEvent): Promise<Response> {
     answers.push(new Promise((resolve) => setTimeout(resolve, SILENCE_MS, Response.error())));
   }
   const page = await Promise.race(answers);
-  // No answer, or that of a proxy whose nodes are down.
-  return page.type === 'error' || page.status >= 500 ? (kept ?? page) : page;
+  return isFailure(page) ? (kept ?? page) : page;
 }
 
 addEventListener('install', (event) => {

@@ -259,13 +259,16 @@ describe('the page', () => {
   });
 
   it('leaves its address to an application that is served there next', async () => {
-    const { page } = await newPerson();
-    await page.evaluate(() => navigator.serviceWorker.ready);
+    const [known, stranger] = [await newPerson(), await newPerson()];
+    for (const { page } of [known, stranger])
+      await page.evaluate(() => navigator.serviceWorker.ready);
     const asked: string[] = [];
+    let wantsLogin = false;
     // A server, as Playwright has no route for what a service worker of Firefox asks.
     const application = createServer((request, response) => {
       asked.push(`${request.url}`);
-      response.setHeader('content-type', 'text/html').end('<a href="/logout">Log out</a>');
+      if (wantsLogin && request.url === '/') response.writeHead(302, { location: '/login' }).end();
+      else response.setHeader('content-type', 'text/html').end('<a href="/logout">Log out</a>');
     });
     onTestFinished(async () => {
       application.close().closeAllConnections();
@@ -273,11 +276,14 @@ describe('the page', () => {
     });
     await node.kill();
     await once(application.listen(node.port, '127.0.0.1'), 'listening');
-    await page.reload();
-    const workers = (): Promise<number> =>
-      page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length);
-    await expect.poll(workers).toBe(0);
-    expect(await page.evaluate(() => caches.keys())).toEqual([]);
+    for (const { page } of [known, stranger]) {
+      await page.reload();
+      const workers = (): Promise<number> =>
+        page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length);
+      await expect.poll(workers).toBe(0);
+      expect(await page.evaluate(() => caches.keys())).toEqual([]);
+      wantsLogin = true;
+    }
     expect(asked).not.toContain('/logout');
   });
 
