@@ -89,6 +89,7 @@ function textOf(i, round) {
   return start + new TextDecoder().decode(bytes);
 }
 
+/** RxDB puts a part of its write off until the page is idle, or until the next one. */
 function quiet() {
-  return new Promise((resolve) => setTimeout(resolve, 1));
+  return new Promise((resolve) => setTimeout(() => requestIdleCallback(resolve), 1));
 }
