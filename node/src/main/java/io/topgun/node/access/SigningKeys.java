@@ -165,7 +165,8 @@ final class SigningKeys {
         try {
             keys = source.load();
             foundMs = beganMs;
-        } catch (IOException | ParseException | RuntimeException e) {
+        } catch (IOException | ParseException | RuntimeException | OutOfMemoryError e) {
+            // The last where HTTP gets no thread: the executor would tell nobody, and never look again.
             LOG.warn("Cannot read the keys of topgun.auth.jwt.keys: {}", e.toString());
         }
     }

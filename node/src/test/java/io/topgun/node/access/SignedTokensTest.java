@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,5 +235,16 @@ class SignedTokensTest {
         nowMs.addAndGet(7_000);
         late.look();
         assertEquals(Duration.ofSeconds(7), late.age());
+    }
+
+    /** What a look throws would end all that are scheduled behind it. */
+    @Test
+    void shouldThrowNothingWhenALookGetsNoThread() {
+        SigningKeys starved = new SigningKeys(
+                () -> {
+                    throw new OutOfMemoryError("unable to create native thread");
+                },
+                nowMs::get);
+        CompletableFuture.runAsync(starved::look).join(); // JUnit would take the error for its own, and end
     }
 }
