@@ -44,6 +44,9 @@ final class Logs {
         if (event instanceof Event.Shipped shipped) {
             reached(shipped.next());
             savedAtBytes.put(shipped.next().storeId(), bytes);
+            if (savedAtBytes.size() > MAX) {
+                savedAtBytes.keySet().retainAll(byStore.keySet());
+            }
         }
     }
 

@@ -119,5 +119,6 @@ class FormatsTest {
                 "0000000000000003" + "0000000000000003" + "000000000000010e" + "01",
                 HexFormat.of().formatHex(header, header.length - 50, header.length - 25));
         assertEquals(state.logs().all(), SnapshotCodec.mark(header).logs());
+        assertEquals(state.logs().unsavedBytes(-1), state.logs().unsavedBytes(1), "nothing is left of the first");
     }
 }
