@@ -188,14 +188,19 @@ class PageFilesIT extends HttpByHand {
 
     /** A build that is reproducible gives all its files one time, and the names of assets are always as long. */
     @Test
-    void shouldSendThePageOfANewBuildThoughItHasTheTimeAndLengthOfTheOld() throws Exception {
-        String tag = "\"none\"";
-        for (String html : List.of("<script src=a.js>", "<script src=b.js>")) {
-            Files.setLastModifiedTime(
-                    Files.writeString(dir.resolve("page/built.html"), html), FileTime.fromMillis(1_000));
-            Answer answer = gzipped("/built.html", "If-None-Match: " + tag + "\r\n");
-            assertEquals(html, answer.text());
-            tag = answer.head().replaceFirst("(?is).*etag: (\\S+).*", "$1");
+    void shouldSendAFileOfANewBuildThoughItHasTheTimeAndLengthOfTheOld() throws Exception {
+        Path file = dir.resolve("page/sw.js");
+        String condition = "";
+        for (String script : List.of("keep('a.js')", "keep('b.js')")) {
+            Files.setLastModifiedTime(Files.writeString(file, script), FileTime.fromMillis(1_000));
+            Answer answer = gzipped("/sw.js", condition);
+            assertEquals(script, answer.text());
+            assertFalse(answer.head().toLowerCase(Locale.ROOT).contains("last-modified"), answer.head());
+            condition = answer.head().replaceFirst("(?is).*etag: (\\S+).*", "If-None-Match: $1\r\n");
+            String same = condition;
+            // For longer than a tick of the clock by which the kernel dates files.
+            await().during(Duration.ofMillis(20))
+                    .until(() -> headOf("/sw.js", same).contains(" 304 "));
         }
     }
 
@@ -214,7 +219,7 @@ class PageFilesIT extends HttpByHand {
     void shouldBreakOffWhenAFileIsReplacedWhileItIsSent() throws Exception {
         Path file = Files.write(dir.resolve("page/film.bin"), LARGE);
         Path next = Files.write(dir.resolve("next.bin"), new byte[LARGE.length]);
-        Files.setLastModifiedTime(next, FileTime.fromMillis(0));
+        Files.setLastModifiedTime(next, Files.getLastModifiedTime(file));
         try (Socket socket = connect()) {
             send(socket, get("/film.bin", ""));
             String head = head(socket.getInputStream());

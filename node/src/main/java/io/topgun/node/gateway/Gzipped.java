@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.lang.ref.SoftReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,11 +34,10 @@ final class Gzipped {
 
     private final Map<Path, SoftReference<Kept>> kept = new HashMap<>();
 
-    /** With the time of its last change that the kernel keeps: the other one is set by who unpacks it. */
-    private record Kept(FileTime changed, long fileBytes, ByteString bytes) {}
+    private record Kept(PageFile file, ByteString bytes) {}
 
     /** The answer that has a whole file, compressed if that is wanted and worth it; any other as it is. */
-    HttpResponse of(HttpRequest request, Path file, HttpResponse plain) {
+    HttpResponse of(HttpRequest request, PageFile file, HttpResponse plain) {
         ContentType type = plain.entity().getContentType();
         long length = plain.entity().getContentLengthOption().orElse(Long.MAX_VALUE);
         if (!plain.status().equals(StatusCodes.OK)
@@ -48,7 +46,7 @@ final class Gzipped {
                 || !isAccepted(request)) {
             return plain;
         }
-        ByteString bytes = bytes(file, length);
+        ByteString bytes = bytes(file);
         Source<ByteString, ?> pieces =
                 Source.fromIterator(() -> CollectionConverters.asJava(bytes.grouped(Pieces.BYTES)));
         return plain.withEntity(HttpEntities.create(type, bytes.size(), pieces))
@@ -65,14 +63,14 @@ final class Gzipped {
                 .isPresent();
     }
 
-    private synchronized ByteString bytes(Path file, long length) {
+    private synchronized ByteString bytes(PageFile file) {
         try {
-            FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
-            Kept known =
-                    Optional.ofNullable(kept.get(file)).map(SoftReference::get).orElse(null);
-            if (known == null || !known.changed().equals(changed) || known.fileBytes() != length) {
-                known = new Kept(changed, length, compress(file));
-                kept.put(file, new SoftReference<>(known));
+            Kept known = Optional.ofNullable(kept.get(file.path()))
+                    .map(SoftReference::get)
+                    .orElse(null);
+            if (known == null || !known.file().equals(file)) {
+                known = new Kept(file, compress(file.path()));
+                kept.put(file.path(), new SoftReference<>(known));
             }
             return known.bytes();
         } catch (IOException e) {

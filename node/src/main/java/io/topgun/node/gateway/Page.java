@@ -1,6 +1,7 @@
 package io.topgun.node.gateway;
 
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.conditional;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.getFromFile;
@@ -113,32 +114,25 @@ final class Page {
     }
 
     /** By its one real name. Not by Pekko's directive, which writes a stranger's odd path into the log. */
-    private Optional<Path> find(String name) {
+    private Optional<PageFile> find(String name) {
         try {
             Path root = dir.toRealPath();
-            return Optional.of(root.resolve(name).toRealPath())
-                    .filter(file -> file.startsWith(root) && Files.isRegularFile(file));
+            Path file = root.resolve(name).toRealPath();
+            return file.startsWith(root) && Files.isRegularFile(file)
+                    ? Optional.of(PageFile.of(file))
+                    : Optional.empty();
         } catch (IOException | InvalidPathException none) {
             return Optional.empty();
         }
     }
 
-    private Route send(HttpRequest request, Path file, HttpHeader caching) {
-        Pieces pieces = new Pieces(file);
-        Route plain = mapRequest(
-                asked -> file.toString().endsWith(".html") ? withoutConditions(asked) : asked,
-                () -> getFromFile(file.toFile()));
+    private Route send(HttpRequest request, PageFile file, HttpHeader caching) {
         return respondWithHeader(
                 caching,
-                () -> mapResponse(answer -> gzipped.of(request, file, pieces.in(answer, threads)), () -> plain));
-    }
-
-    /**
-     * Pekko tells versions of a file by time and length. Reproducible builds give each the same time, and a page that names other assets
-     * is as long as before: a browser would keep the old one for good.
-     */
-    private static HttpRequest withoutConditions(HttpRequest request) {
-        return request.removeHeader("If-None-Match").removeHeader("If-Modified-Since");
+                () -> mapResponse(
+                        plain -> gzipped.of(request, file, new Pieces(file).in(plain, threads)),
+                        () -> conditional(
+                                file.tag(), () -> getFromFile(file.path().toFile()))));
     }
 
     /** Several would each be read by itself; who asks for them may be sent the whole (RFC 9110, 14.2). */

@@ -3,7 +3,6 @@ package io.topgun.node.gateway;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
@@ -22,12 +21,10 @@ final class Pieces {
     /** So much is copied for a socket at a time. */
     static final int BYTES = 16 << 10;
 
-    private final Path file;
-    private final long modifiedMs;
+    private final PageFile file;
 
-    Pieces(Path file) {
+    Pieces(PageFile file) {
         this.file = file;
-        this.modifiedMs = file.toFile().lastModified();
     }
 
     /** The answer that has the file, or one range of it, with a body that is read so; any other as it is. */
@@ -50,11 +47,11 @@ final class Pieces {
 
     /** Fails once the file is another one: an answer that breaks off is not kept, one of two files would be. */
     private ByteString read(long at, long length) {
-        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "r")) {
+        try (RandomAccessFile open = new RandomAccessFile(file.path().toFile(), "r")) {
             byte[] piece = new byte[(int) length];
             open.seek(at);
             open.readFully(piece);
-            if (file.toFile().lastModified() != modifiedMs) {
+            if (!file.isCurrent()) {
                 throw new IOException("it has changed");
             }
             return ByteString.fromArrayUnsafe(piece);
