@@ -21,9 +21,9 @@ const SILENCE_MS = 3000;
 const MARK = 'data-kept-by="topgun-page"';
 const ASSET = /(?:src|href)="(\/[^"]+)"/g;
 
-/** No answer, or that of a proxy whose nodes are down. */
+/** No answer, or that of a proxy whose nodes are down or that has too much to do. */
 function isFailure(page: Response): boolean {
-  return page.type === 'error' || page.status >= 500;
+  return page.type === 'error' || page.status >= 500 || page.status === 429;
 }
 
 /** Puts the page and what it names in the cache, and takes out what it no longer names. */
