@@ -123,6 +123,15 @@ class PageFilesIT extends HttpByHand {
     }
 
     @Test
+    void shouldSendARangeOnlyOfTheVersionThatIsMeant() throws Exception {
+        String tag = headOf("/page.txt", "").replaceFirst("(?s).*etag: (\\S+).*", "$1");
+        for (String version : List.of(tag, "\"another\"", "Thu, 01 Jan 2026 00:00:00 GMT")) {
+            String head = headOf("/page.txt", "Range: bytes=5-\r\nIf-Range: " + version + "\r\n");
+            assertTrue(head.startsWith(version.equals(tag) ? "http/1.1 206" : "http/1.1 200"), version + ": " + head);
+        }
+    }
+
+    @Test
     void shouldKeepNoFileOpenForWhoDoesNotRead() throws Exception {
         List<Socket> strangers = new ArrayList<>();
         try {

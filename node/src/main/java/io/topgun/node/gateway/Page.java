@@ -135,11 +135,17 @@ final class Page {
                                 file.tag(), () -> getFromFile(file.path().toFile()))));
     }
 
-    /** Several would each be read by itself; who asks for them may be sent the whole (RFC 9110, 14.2). */
+    /**
+     * Several would each be read by itself; who asks for them may be sent the whole (RFC 9110, 14.2). So must who goes by a date, as files
+     * have none here (13.1.5).
+     */
     private static HttpRequest withOneRange(HttpRequest request) {
         boolean hasSeveral = request.getHeader("Range")
                 .filter(it -> it.value().contains(","))
                 .isPresent();
-        return hasSeveral ? request.removeHeader("Range") : request;
+        boolean isByDate = request.getHeader("If-Range")
+                .filter(it -> !it.value().endsWith("\""))
+                .isPresent();
+        return hasSeveral || isByDate ? request.removeHeader("Range") : request;
     }
 }
