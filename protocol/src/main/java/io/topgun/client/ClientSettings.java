@@ -53,8 +53,6 @@ public record ClientSettings(
                 .addModules(new Jdk8Module(), new JavaTimeModule())
                 // A time with an offset would be read as one of UTC.
                 .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                // A browser has one type for all numbers: its 1.5 would be read as 1, and written so.
-                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .build());
     }
 
@@ -75,6 +73,7 @@ public record ClientSettings(
      * With a copy of a mapper that reads objects with more fields than a type has, and writes those of {@code java.time} as texts of ISO
      * 8601. If it has {@code WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS} disabled, they are the numbers that it makes of them, as milliseconds.
      * A point in time that is a whole number is read as milliseconds since 1970, as browsers have it, unless its format says seconds.
+     * A fraction is not read as a whole number.
      *
      * @throws IllegalStateException if it is of a class of the application's own that does not override {@code copy}
      */
@@ -85,6 +84,8 @@ public record ClientSettings(
     private static ObjectMapper fitted(ObjectMapper mapper) {
         // Others, and later versions of an application, may write more.
         mapper.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        // A browser has one type for all numbers: its 1.5 would be read as 1, and written so.
+        mapper.disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
         Times.fit(mapper);
         return mapper;
     }

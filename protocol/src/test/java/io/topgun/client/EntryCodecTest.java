@@ -245,7 +245,11 @@ class EntryCodecTest {
     @Test
     void shouldNotReadAFractionAsAWholeNumber() {
         assertEquals(Optional.of(5L), read(Long.class, set(5.0, Optional.empty())));
-        assertThrows(ProtocolException.class, () -> read(Place.class, set(Map.of("people", 1.5), Optional.empty())));
+        Cell fraction = set(Map.of("people", 1.5), Optional.empty());
+        assertThrows(ProtocolException.class, () -> read(Place.class, fraction));
+        ObjectMapper own =
+                ClientSettings.of("http://a").withMapper(new ObjectMapper()).mapper();
+        assertThrows(ProtocolException.class, () -> new EntryCodec<>(own, Place.class).read(fraction));
     }
 
     /** The digits that a browser shows, and that it writes. */
