@@ -60,7 +60,7 @@ public final class FencedLock {
         long startNanos = System.nanoTime();
         // A request that waits longer leaves little of the lease, which counts from before it.
         long waitMsMax = locks.leaseMs() / 3;
-        LockOwner owner = locks.owner(name);
+        LockOwner owner = locks.beginWait(name);
         boolean held = false;
         try {
             while (!locks.isClosed()) {
@@ -91,9 +91,7 @@ public final class FencedLock {
             }
             throw new ProtocolException(ErrorCode.NOT_PERSISTED, "The client was closed");
         } finally {
-            if (!held && owner.mayHaveAClaim()) {
-                Locks.thread(owner::release).start();
-            }
+            locks.endWait(owner, held);
         }
     }
 
@@ -104,7 +102,6 @@ public final class FencedLock {
 
     /** One time of holding the lock, from when it was acquired until it is closed or lost. Any thread may use it. */
     public static final class Hold implements AutoCloseable {
-        private static final long CLOSE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
         private static final long AGAIN_AFTER_MS = 500;
         /** A constant, as a literal takes heap when it is first used. */
         private static final String NOT_RENEWED = "A lock was not renewed";
@@ -211,7 +208,7 @@ public final class FencedLock {
 
         void awaitRelease(long sinceNanos) {
             try {
-                long leftNanos = CLOSE_WITHIN_NANOS - (System.nanoTime() - sinceNanos);
+                long leftNanos = Locks.CLOSE_WITHIN_NANOS - (System.nanoTime() - sinceNanos);
                 var unused = released.await(leftNanos, TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt(); // released all the same

@@ -49,9 +49,14 @@ final class LockOwner {
     /** Requests for the lock that have not found a port closed. */
     private int claims;
 
+    /** The path and query by which nodes know a new owner of a lock. */
+    static String resource(String lock) {
+        return "locks/" + NodeHttp.encoded(lock) + "?owner=" + UUID.randomUUID();
+    }
+
     /** {@code nodes} gives their addresses of {@code /sync}, the best first. */
     LockOwner(
-            String lock,
+            String resource,
             Supplier<List<URI>> nodes,
             SilentNodes silent,
             Optional<Supplier<String>> tokens,
@@ -60,9 +65,14 @@ final class LockOwner {
         this.silent = silent;
         this.tokens = tokens;
         this.leaseMs = leaseMs;
-        this.resource = "locks/" + NodeHttp.encoded(lock) + "?owner=" + UUID.randomUUID();
+        this.resource = resource;
         // Only at first: a balancer that was silent once must not come behind all addresses that cannot be reached.
         this.node = next(silent.last(nodes.get()));
+    }
+
+    /** The same owner to the nodes, for another thread. */
+    LockOwner twin() {
+        return new LockOwner(resource, nodes, silent, tokens, leaseMs);
     }
 
     /** Of those that there are now: a lock may be held while all nodes are replaced. */

@@ -9,10 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The locks that a client holds. */
+/** The locks that a client holds or waits for. */
 final class Locks implements AutoCloseable {
+    /** How long who closes something waits for the nodes to hear of it. */
+    static final long CLOSE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final int NAME_BYTES_MAX = 200;
 
     private final Supplier<List<URI>> nodes;
@@ -20,6 +24,9 @@ final class Locks implements AutoCloseable {
     private final Executor application;
     private final long leaseMs;
     private final Set<FencedLock.Hold> holds = ConcurrentHashMap.newKeySet();
+    /** Those whom nodes may have in a queue, or give a lock that nobody takes. */
+    private final Set<LockOwner> waiting = ConcurrentHashMap.newKeySet();
+
     private final SilentNodes silent = new SilentNodes();
     private volatile boolean closed;
 
@@ -63,8 +70,24 @@ final class Locks implements AutoCloseable {
         return holds.stream().anyMatch(FencedLock.Hold::isHeld);
     }
 
-    LockOwner owner(String lock) {
-        return new LockOwner(lock, nodes, silent, token, leaseMs);
+    /** One who is about to wait for a lock, until it {@linkplain #endWait ends that}. */
+    LockOwner beginWait(String lock) {
+        LockOwner owner = new LockOwner(LockOwner.resource(lock), nodes, silent, token, leaseMs);
+        waiting.add(owner);
+        return owner;
+    }
+
+    /** Unless a hold has come of it, nodes are told so in the background. */
+    void endWait(LockOwner owner, boolean isHeld) {
+        if (isHeld || !owner.mayHaveAClaim()) {
+            waiting.remove(owner);
+            return;
+        }
+        thread(() -> {
+                    owner.release();
+                    waiting.remove(owner);
+                })
+                .start();
     }
 
     void add(FencedLock.Hold hold) {
@@ -82,13 +105,24 @@ final class Locks implements AutoCloseable {
         application.execute(listeners);
     }
 
-    /** Releases all, at once. */
+    /** Releases all and withdraws who waits, at once. The process may end next, and a node would give a lock to one who is gone. */
     @Override
     public void close() {
         closed = true;
         List<FencedLock.Hold> last = List.copyOf(holds);
         last.forEach(FencedLock.Hold::revoke);
         long startNanos = System.nanoTime();
+        // Behind the holds: one of these may have become one, which must not say that it is held once it is released.
+        List<Thread> withdrawals =
+                waiting.stream().map(owner -> thread(owner.twin()::release)).toList();
+        withdrawals.forEach(Thread::start);
         last.forEach(hold -> hold.awaitRelease(startNanos));
+        try {
+            for (Thread withdrawal : withdrawals) {
+                TimeUnit.NANOSECONDS.timedJoin(withdrawal, CLOSE_WITHIN_NANOS - (System.nanoTime() - startNanos));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // withdrawn all the same
+        }
     }
 }

@@ -124,8 +124,9 @@ class FencedLockTest {
         FutureTask<Optional<Hold>> waiting =
                 new FutureTask<>(() -> closing.get(NAME).acquire(LONG));
         Thread.ofVirtual().start(waiting);
-        first.awaitRequest("waitMs=4000");
+        String owner = first.awaitRequest("waitMs=4000").replaceFirst(".*(owner=[^&]*).*", "$1");
         closing.close();
+        assertTrue(first.requests.contains("DELETE /locks/" + NAME + "?" + owner), "the process may end now");
         before.close();
         ExecutionException failure = assertThrows(ExecutionException.class, waiting::get);
         assertInstanceOf(ProtocolException.class, failure.getCause());

@@ -44,7 +44,7 @@ class LockOwnerTest {
     void shouldNotCountAClosedPortAmongItsTries() throws Exception {
         first.die();
         others.forEach(node -> node.refuse(503));
-        LockOwner owner = locks.owner("a");
+        LockOwner owner = locks.beginWait("a");
         for (int i = 0; i < 3; i++) {
             owner.acquire(0);
         }
@@ -58,19 +58,19 @@ class LockOwnerTest {
     /** It has lost its power, and the client has not given up its own connection yet. */
     @Test
     void shouldNotBeginAtANodeThatWasSilentToAnother() throws Exception {
-        LockOwner before = locks.owner("a");
+        LockOwner before = locks.beginWait("a");
         long fence = before.acquire(5_000).fence();
         first.hang();
         before.renew(fence, SOON_MS);
 
-        assertEquals(Kind.HELD, locks.owner("b").acquire(5_000).kind());
+        assertEquals(Kind.HELD, locks.beginWait("b").acquire(5_000).kind());
     }
 
     /** It was the leader and has lost its power, and the others take long to elect. */
     @ParameterizedTest
     @CsvSource({"2, 3", "3, 4", "4, 6"})
     void shouldNotAskTwiceInARowWhereItGotTheLock(int known, int failures) throws Exception {
-        LockOwner owner = locks(uris.subList(0, known)).owner("a");
+        LockOwner owner = locks(uris.subList(0, known)).beginWait("a");
         long fence = owner.acquire(5_000).fence();
         first.hang();
         others.forEach(node -> node.refuse(503));
@@ -86,7 +86,7 @@ class LockOwnerTest {
     @Test
     void shouldTurnBackToWhereItGotTheLockBeforeItHasWaitedForAllOthers() throws Exception {
         others.forEach(LockNodes.Node::hang);
-        LockOwner owner = locks.owner("a");
+        LockOwner owner = locks.beginWait("a");
         long fence = owner.acquire(5_000).fence();
         first.refuse(503);
         owner.renew(fence, 2_000);
