@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ final class Replica {
     /** What the overlay makes of an entry that has left a selection as another one. Only the news of that is among the merged. */
     private final Map<String, Cell> outdone = new HashMap<>();
 
+    private final AtomicInteger setbacks = new AtomicInteger();
     private final News news;
     private final Listeners listeners;
     private volatile CompletableFuture<Void> synced = new CompletableFuture<>();
@@ -184,14 +186,16 @@ final class Replica {
     /** The cell as this client sees it, unconfirmed writes included. */
     Optional<Cell> cell(String key) {
         Cell own = merged.get(key);
-        return own != null ? Optional.of(own).filter(this::isSelected) : confirmedCell(key);
+        Optional<Cell> confirmed = own == null ? confirmedCell(key) : Optional.empty();
+        own = own == null ? merged.get(key) : own; // a repair may just have moved it up
+        return own == null ? confirmed : Optional.of(own).filter(this::isSelected);
     }
 
     Optional<Cell> confirmedCell(String key) {
         return slice(Partitions.of(key)).get(key);
     }
 
-    private boolean isSelected(Cell cell) {
+    boolean isSelected(Cell cell) {
         return selection.isEmpty() || selection.get().has(cell);
     }
 
@@ -241,32 +245,18 @@ final class Replica {
         return cell(key).filter(cell -> isVisible(cell, nowMs));
     }
 
-    /** Walks what can be seen now. What changes meanwhile comes as it was or as it is. */
-    void forEachVisible(BiConsumer<String, Cell> action) {
-        long nowMs = clock.nowMs();
-        // First what lies over: once confirmed, it is found below.
-        Map<String, Cell> own = new HashMap<>(merged);
-        BiConsumer<String, Cell> ifVisible = (key, cell) -> {
-            if (isVisible(cell, nowMs)) {
-                action.accept(key, cell);
-            }
-        };
-        own.forEach((key, cell) -> {
-            if (isSelected(cell)) {
-                ifVisible.accept(key, cell);
-            }
-        });
-        for (Slice slice : slices) {
-            slice.forEach((key, cell) -> {
-                if (!own.containsKey(key)) {
-                    ifVisible.accept(key, cell);
-                }
-            });
-        }
+    /** A copy of the cells of the keys with an overlay, selected or not. */
+    Map<String, Cell> overlaid() {
+        return new HashMap<>(merged);
+    }
+
+    /** Counts the cells that a repair takes out of a slice: each once it is in the overlay, and before it goes below. */
+    AtomicInteger setbacks() {
+        return setbacks;
     }
 
     /** A map does not show the cells of another kind of map that others have put under its name. */
-    private boolean isVisible(Cell cell, long nowMs) {
+    boolean isVisible(Cell cell, long nowMs) {
         return MapKind.of(cell) == map.kind() && cell.isVisible(nowMs);
     }
 

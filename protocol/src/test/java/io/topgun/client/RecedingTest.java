@@ -17,6 +17,9 @@ import io.topgun.protocol.Message;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +54,21 @@ class RecedingTest {
         elapsedMs = 10_000;
         receding.drop();
         assertEquals(Optional.empty(), replica.cell(KEY));
+    }
+
+    /** The walk has passed the overlay, and not come to the slice. */
+    @Test
+    void shouldShowItToWhoWalksTheMapJustThen() {
+        replica.lay("first", () -> SHOWN);
+        slice.put(KEY, SHOWN);
+        Function<Map.Entry<String, Cell>, String> keyWhileRepaired = entry -> {
+            if (slice.get(KEY).isPresent()) {
+                lose(0);
+            }
+            return entry.getKey();
+        };
+        assertEquals(
+                Set.of("first", KEY), Walk.collect(replica, Collectors.mapping(keyWhileRepaired, Collectors.toSet())));
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -204,8 +205,7 @@ class ReplicaTest {
         }
         replica.lay("changed", new Pending(valueAt(2)));
         replica.lay("removed", new Pending(ValueCell.remove(Stamp.of(2, 0, "w"))));
-        List<Map.Entry<String, Cell>> walked = new ArrayList<>();
-        replica.forEachVisible((key, cell) -> walked.add(Map.entry(key, cell)));
+        List<Map.Entry<String, Cell>> walked = Walk.collect(replica, Collectors.toCollection(ArrayList::new));
         walked.sort(Map.Entry.comparingByKey());
         assertEquals(List.of(Map.entry("changed", valueAt(2)), Map.entry("kept", valueAt(1))), walked);
     }
