@@ -44,7 +44,7 @@ public record ReplicaSettings(
      * of the setting: partitions that are written to alike would else all be saved at the same time.
      */
     int snapshotEveryEvents(int partition) {
-        return Math.toIntExact(spread(snapshotEveryEvents, partition));
+        return Math.clamp(spread(snapshotEveryEvents, partition), 1, Integer.MAX_VALUE);
     }
 
     /** Bytes of events behind the last snapshot of a partition, at which the next one is due; spread alike. */

@@ -44,6 +44,14 @@ public record NodeSettings(
     private static final List<String> CLUSTER_HOSTS = List.of(
             "topgun.cluster.host", "pekko.remote.artery.canonical.hostname", "pekko.remote.artery.bind.hostname");
 
+    /** The times that an operator may want to be endless, and that are given to Pekko's timers, some of them many times over. */
+    private static final List<String> TIMERS = List.of(
+            "topgun.cluster.name-timeout",
+            "topgun.cluster.leave-timeout",
+            "topgun.replica.frontier-every",
+            "topgun.replica.replication.replicate-timeout",
+            "topgun.replica.replication.hand-over-timeout");
+
     private static final int TOKEN_LENGTH_MIN = 12;
     private static final String SEED_TIMEOUT = "pekko.cluster.seed-node-timeout";
 
@@ -59,6 +67,7 @@ public record NodeSettings(
             KnownKeys.check(given, reference.resolve());
             Config config = merged(given, overrides);
             KnownKeys.checkTimes(config, reference.resolve());
+            TIMERS.forEach(path -> checkADayAtMost(config, path));
             // Not by its path, which cannot be asked for while it may be a substitution.
             boolean isTimed =
                     given.entrySet().stream().anyMatch(one -> one.getKey().equals(SEED_TIMEOUT));
@@ -96,8 +105,8 @@ public record NodeSettings(
 
     /** Pekko ends a phase of the shutdown in its time, and sharding a replica, whatever is still being handed over. */
     private static Config withTimeToLeave(Config config) {
-        Duration leaving = aDayAtMost(config, "topgun.cluster.leave-timeout").multipliedBy(12);
-        Duration handing = aDayAtMost(config, "topgun.replica.replication.hand-over-timeout");
+        Duration leaving = config.getDuration("topgun.cluster.leave-timeout").multipliedBy(12);
+        Duration handing = config.getDuration("topgun.replica.replication.hand-over-timeout");
         String phases = "pekko.coordinated-shutdown.phases.";
         Duration givingUp = config.getDuration("pekko.cluster.split-brain-resolver.stable-after")
                 .plus(config.getDuration("pekko.cluster.failure-detector.acceptable-heartbeat-pause"));
@@ -107,13 +116,11 @@ public record NodeSettings(
         return atLeast(handing.multipliedBy(2), "pekko.cluster.sharding.handoff-timeout", timed);
     }
 
-    /** Pekko's timers take 497 days: a shutdown with a longer phase would end at once. */
-    private static Duration aDayAtMost(Config config, String path) {
-        Duration time = config.getDuration(path);
-        if (time.compareTo(Duration.ofDays(1)) > 0) {
+    /** Pekko's timers take 497 days: a shutdown with a longer phase would end at once, and an actor fail. */
+    private static void checkADayAtMost(Config config, String path) {
+        if (config.getDuration(path).compareTo(Duration.ofDays(1)) > 0) {
             throw new SettingsException("Invalid setting: " + path + " is more than a day");
         }
-        return time;
     }
 
     private static Config atLeast(Duration enough, String path, Config config) {

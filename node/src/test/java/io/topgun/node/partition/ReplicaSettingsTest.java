@@ -42,6 +42,14 @@ class ReplicaSettingsTest {
         assertEquals(303 * DAY, settings.frontierMs(333 * DAY));
     }
 
+    /** As who wants snapshots by bytes only writes it. */
+    @Test
+    void shouldTakeTheGreatestNumberOfEvents() {
+        ReplicaSettings settings = new ReplicaSettings(
+                1, 1, Integer.MAX_VALUE, 1, Duration.ofDays(30), Duration.ofHours(1), REPLICATION, Limits.defaults());
+        assertEquals(Integer.MAX_VALUE, settings.snapshotEveryEvents(270));
+    }
+
     @Test
     void shouldHaveNoFrontierWhereNothingWasWritten() {
         assertTrue(retaining(Duration.ofDays(30)).frontierMs(0) < 0);

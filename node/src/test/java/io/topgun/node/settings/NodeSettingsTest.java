@@ -333,8 +333,15 @@ class NodeSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topgun.cluster.leave-timeout", "topgun.replica.replication.hand-over-timeout"})
-    void shouldRefuseATimeToLeaveThatNoTimerTakes(String time) {
+    @ValueSource(
+            strings = {
+                "topgun.cluster.name-timeout",
+                "topgun.cluster.leave-timeout",
+                "topgun.replica.frontier-every",
+                "topgun.replica.replication.replicate-timeout",
+                "topgun.replica.replication.hand-over-timeout"
+            })
+    void shouldRefuseATimeThatNoTimerTakes(String time) {
         assertTrue(refusal(time + " = 30 days").contains(time));
     }
 
