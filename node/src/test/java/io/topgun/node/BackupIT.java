@@ -3,6 +3,7 @@ package io.topgun.node;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.topgun.client.TopGunClient;
 import io.topgun.crdt.Partitions;
@@ -204,6 +205,31 @@ class BackupIT {
             assertTrue(backUp(token, 1, "--all", "--url", url(meant)).contains("another node than was meant"));
             assertTrue(
                     MADE.matcher(backUp(token, 0, "--all", "--url", url(other))).find());
+        }
+    }
+
+    /** Longer than a connection is kept on which nothing moves. */
+    @Test
+    @Tag("slow")
+    @Timeout(240)
+    void shouldTellOfOneThatTakesLong() throws Exception {
+        Path tracer = Path.of("/usr/bin/strace");
+        assumeTrue(Files.isExecutable(tracer), "needs strace");
+        try (NodeProcess node = NodeProcess.start(dir, "")) {
+            Path unfinished = dir.toRealPath().resolve("backups/unfinished");
+            String delay = "--inject=/^rename:delay_enter=80s";
+            Process strace = new ProcessBuilder(
+                            "" + tracer, "-f", "-o/dev/null", delay, "-P", "" + unfinished, "-p", "" + node.pid())
+                    .start();
+            try {
+                assumeTrue(String.valueOf(strace.errorReader().readLine()).contains("attached"), "may not trace");
+                long startNanos = System.nanoTime();
+                assertTrue(MADE.matcher(backUp(0, "--url", url(node))).find());
+                assertTrue(Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() >= 80);
+            } finally {
+                strace.destroy();
+                strace.waitFor();
+            }
         }
     }
 

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 public final class BackupCommand {
     private static final String USAGE = "usage: topgun backup [--url URL] [--all]\n";
     private static final Duration STATUS_PATIENCE = Duration.ofSeconds(5);
-    /** As long as a node keeps a connection on which nothing moves. */
-    private static final Duration PATIENCE = Duration.ofSeconds(75);
+    /** For a store of some 100 GB, all of which is read. */
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
 
     private BackupCommand() {}
 

@@ -54,6 +54,7 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> implements OpenConnections.Connection {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final String SYNC = "/sync";
+    private static final String BACKUP = "/backup";
     private static final String PROBES = "/health/";
     /** A request that waits for a lock. */
     private static final Pattern WAITS = Pattern.compile("[?&]waitMs=0*[1-9]");
@@ -82,6 +83,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private int waiting;
     private boolean isCutOff;
     private boolean answering;
+    /** That of a large store takes minutes, in which nothing moves. A node makes one at a time, and refuses others at once. */
+    private volatile boolean awaitsBackup;
+
     private boolean stopping;
     private boolean ended;
 
@@ -198,7 +202,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Optional<Refusal> refusal = HttpMessages.refusal(request);
         if (refusal.isPresent()) {
             refuse(from, refusal.get(), false);
-        } else if (request.uri().equals(SYNC) || request.uri().startsWith(SYNC + "?")) {
+        } else if (isFor(SYNC, request)) {
             sync(from, request, isKeptAlive);
         } else if (!shared.limit().isNearlyReached() || request.uri().startsWith(PROBES)) {
             answer(from, request, isKeptAlive);
@@ -208,6 +212,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         } else {
             answer(from, request, false); // a lease is renewed, but no place is kept
         }
+    }
+
+    private static boolean isFor(String path, FullHttpRequest request) {
+        return request.uri().equals(path) || request.uri().startsWith(path + "?");
     }
 
     private void sync(ChannelHandlerContext from, FullHttpRequest request, boolean isKeptAlive) {
@@ -234,9 +242,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void answer(ChannelHandlerContext to, FullHttpRequest request, boolean isKeptAlive) {
         boolean isHead = request.method().equals(HttpMethod.HEAD);
+        awaitsBackup = request.method().equals(HttpMethod.POST) && isFor(BACKUP, request);
         shared.routes()
                 .apply(HttpMessages.request(request))
                 .thenCompose(response -> {
+                    awaitsBackup = false;
                     to.write(HttpMessages.head(response, isKeptAlive));
                     // Who waited for a lock may be answered when the node has stopped its event loops.
                     return isHead || !to.channel().isActive() ? leaveOut(response) : send(to, response);
@@ -331,7 +341,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void userEventTriggered(ChannelHandlerContext from, Object event) {
-        if (event instanceof IdleStateEvent || (event instanceof ChannelInputShutdownEvent && !answering)) {
+        if ((event instanceof IdleStateEvent && !awaitsBackup)
+                || (event instanceof ChannelInputShutdownEvent && !answering)) {
             from.close();
         }
     }
