@@ -19,7 +19,7 @@ final class Ending {
     /** The same, but somebody should look why. */
     private static final int FAILED = 4;
 
-    /** How long a node may take to end once it is downed; it begins to count within as long again. */
+    /** How long a node may take to end once it is downed or refused; it begins to count within as long again. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private Ending() {}
@@ -82,7 +82,7 @@ final class Ending {
     private static void exitOnceEnded(Membership membership) {
         boolean isEnded = isEnded(
                 membership.whenEnded().toCompletableFuture(),
-                () -> membership.isDowned() || membership.isTerminated(),
+                () -> membership.isDowned() || membership.isRefused() || membership.isTerminated(),
                 PATIENCE);
         if (membership.isTerminated()) {
             haltWithout("its actor system");
@@ -92,20 +92,24 @@ final class Ending {
                     "The cluster goes on without this node: it was not heard of for too long, had no majority, or has met a"
                             + " greater cluster."
                             + " Start it again: it keeps what it has and catches up.");
-            if (!isEnded) {
-                Runtime.getRuntime().halt(DOWNED); // an exit would wait for what does not end
-            }
-            System.exit(DOWNED);
+            exit(DOWNED, isEnded);
         }
         if (membership.isRefused()) {
             System.err.println(
                     "The cluster does not take this node: its settings differ from theirs, as the log says.");
-            System.exit(REFUSED);
+            exit(REFUSED, isEnded);
         }
     }
 
+    private static void exit(int code, boolean isEnded) {
+        if (!isEnded) {
+            Runtime.getRuntime().halt(code); // an exit would wait for what does not end
+        }
+        System.exit(code);
+    }
+
     /**
-     * Waits until a node has ended; false if it does not once it is downed or terminated, as remoting waits for its streams without a limit, and with TLS
+     * Waits until a node has ended; false if it does not once it is downed, refused or terminated, as remoting waits for its streams without a limit, and with TLS
      * some may stay.
      */
     static boolean isEnded(CompletableFuture<?> ended, BooleanSupplier isForced, Duration patience) {

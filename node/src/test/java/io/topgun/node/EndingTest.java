@@ -14,9 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +62,16 @@ class EndingTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    @Timeout(150)
+    void shouldEndWhenItIsRefusedThoughItsActorSystemDoesNot() throws Exception {
+        try (NodeProcess process = start(RefusedMain.class)) {
+            assertEquals(2, process.exitCode(140), process.output());
+            assertTrue(process.output().contains("does not take this node"), process.output());
+        }
+    }
+
     private static NodeProcess start(Class<?> main, String... args) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         ProcessBuilder builder = new ProcessBuilder(
@@ -67,19 +80,34 @@ class EndingTest {
         return new NodeProcess(builder.redirectErrorStream(true).start());
     }
 
+    private static ActorSystem<Object> watchedSystem() {
+        Outlet.install();
+        Config config = ConfigFactory.parseString("pekko.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }")
+                .withFallback(ConfigFactory.parseResources("topgun.conf"))
+                .withFallback(ConfigFactory.load())
+                .resolve();
+        ActorSystem<Object> system = ActorSystem.create(Behaviors.empty(), "topgun", config);
+        Ending.watch(new Membership(system), Vitals.of(system));
+        return system;
+    }
+
     static final class TerminatedMain {
         private TerminatedMain() {}
 
         public static void main(String[] args) {
-            Outlet.install();
-            Config config = ConfigFactory.parseString(
-                            "pekko.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }")
-                    .withFallback(ConfigFactory.parseResources("topgun.conf"))
-                    .withFallback(ConfigFactory.load())
-                    .resolve();
-            ActorSystem<Object> system = ActorSystem.create(Behaviors.empty(), "topgun", config);
-            Ending.watch(new Membership(system), Vitals.of(system));
-            system.terminate(); // as remoting does
+            watchedSystem().terminate(); // as remoting does
+        }
+    }
+
+    static final class RefusedMain {
+        private RefusedMain() {}
+
+        public static void main(String[] args) {
+            ActorSystem<Object> system = watchedSystem();
+            // As remoting that waits for a stream.
+            system.classicSystem().registerOnTermination((Runnable) new Semaphore(0)::acquireUninterruptibly);
+            var unused = CoordinatedShutdown.get(system)
+                    .runAll(CoordinatedShutdown.incompatibleConfigurationDetectedReason());
         }
     }
 
