@@ -25,6 +25,8 @@ public final class ClusterCommand {
     private final ClusterOptions options;
     private final List<LocalNode> nodes = new ArrayList<>();
     private List<String> shown = List.of();
+    /** Guarded by the nodes. */
+    private boolean isStopping;
 
     private ClusterCommand(PrintStream out, boolean isTerminal, ClusterOptions options) {
         this.out = out;
@@ -107,7 +109,9 @@ public final class ClusterCommand {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.topgun.node.Main"));
         command.addAll(options.startArguments(node));
         synchronized (nodes) {
-            nodes.add(new LocalNode(options.url(node), options.directory(node), command));
+            if (!isStopping) { // nobody would stop this one
+                nodes.add(new LocalNode(options.url(node), options.directory(node), command));
+            }
         }
     }
 
@@ -138,6 +142,7 @@ public final class ClusterCommand {
 
     private void stop() {
         synchronized (nodes) {
+            isStopping = true;
             nodes.forEach(LocalNode::terminate);
             for (LocalNode node : nodes) {
                 try {
