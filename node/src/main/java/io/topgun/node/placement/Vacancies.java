@@ -191,8 +191,8 @@ public final class Vacancies implements Demand {
                 view.nodes().stream().filter(node -> !node.isLeaving()).toList();
         List<Slot> missing = new ArrayList<>();
         Room room = room(view, staying, slots);
-        BitSet lacked = (BitSet) lacking.clone();
-        BitSet begun = (BitSet) beginning.clone();
+        BitSet lacked = BitSet.valueOf(lacking.toLongArray()); // clone() writes to what others read
+        BitSet begun = BitSet.valueOf(beginning.toLongArray());
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             Predicate<NodeInfo> isOpen = openTo.apply(partition);
             int hosts = (int) staying.stream().filter(isOpen).count();
