@@ -54,7 +54,7 @@ groups:
         labels: { severity: critical }
         annotations: { summary: 'Who asks {{ $labels.job }} for a lock gets no decision.' }
       - alert: TopGunLockVoterLacking
-        # By its own word, as the others still count a voter that cannot use its log.
+        # By the word of each, as the others may count a voter that takes no part.
         expr: >-
           count by (job) (topgun_lock_voters > 0) < max by (job) (topgun_lock_voters)
           or count by (job) (topgun_lock_voters > 0) < 3 and max by (job) (topgun_nodes) >= 3

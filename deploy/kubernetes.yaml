@@ -12,6 +12,7 @@ spec:
   publishNotReadyAddresses: true
   selector: { app: topgun }
   # Have Prometheus find the pods here: the other Service leaves out those that are in trouble.
+  # Keep only the targets of the port "http": those of the other would be down for ever, and raise TopGunDown.
   ports: [{ name: cluster, port: 7270 }, { name: http, port: 8080 }]
 ---
 apiVersion: v1
@@ -59,6 +60,8 @@ spec:
     spec:
       # A node that stops hands over first: twelve times topgun.cluster.leave-timeout, topgun.gateway.drain-timeout, and under a minute more at worst.
       terminationGracePeriodSeconds: 330
+      # So that a node is not the first process, to which a SIGTERM is lost until it listens: it would join, and be killed behind that time.
+      shareProcessNamespace: true
       # Preferred, so that it runs on one machine, too. In production require it: two pods on one machine are lost together.
       affinity:
         podAntiAffinity:
