@@ -89,7 +89,10 @@ export interface Live<T> {
 export interface SetOptions {
   /** The entry reads as absent this many milliseconds from now, or from a stamp that was seen and is ahead; `size` and listeners follow within 100. */
   readonly ttlMs?: number;
-  /** The entry reads as absent once nobody has touched it, by `get` or `touch`, for this many milliseconds. */
+  /**
+   * The entry reads as absent once nobody has touched it, by `get` or `touch`, for this many milliseconds. A `get` in the first quarter of
+   * that time does not count, so it may go three quarters of it behind the last one.
+   */
   readonly maxIdleMs?: number;
 }
 
@@ -129,7 +132,7 @@ export interface LiveOrMap<T> extends Live<readonly T[]> {
   /** Oldest first; empty if there are none. */
   get(key: string): readonly T[];
   add(key: string, value: T): Write;
-  /** Removes the value; an `add` that this client has not seen keeps it. */
+  /** Removes the value; an `add` that this client has not seen keeps it. So where nothing is kept, as on a server, await `synced` first. */
   remove(key: string, value: T): Write;
 }
 
