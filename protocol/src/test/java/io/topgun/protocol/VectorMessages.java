@@ -31,7 +31,7 @@ final class VectorMessages {
     }
 
     private static void fromClient(Map<String, Message> messages) {
-        messages.put("hello", new Message.Hello(1, 1, "w1", Optional.empty(), MS, "topgun-js/0.1.0"));
+        messages.put("hello", new Message.Hello(3, 3, "w1", Optional.empty(), MS, "topgun-js/0.1.0"));
         messages.put("hello with a token", new Message.Hello(1, 3, "z".repeat(32), Optional.of("tøken"), 0, ""));
         messages.put("ops, none", new Message.Ops(Level.APPLIED, List.of(), List.of()));
         messages.put("ops, every cell", new Message.Ops(Level.PERSISTED, ops(), List.of()));
@@ -77,7 +77,7 @@ final class VectorMessages {
 
     private static void fromServer(Map<String, Message> messages) {
         Limits limits = Limits.defaults();
-        messages.put("welcome", new Message.Welcome(1, MS, "node-1", 271, Level.PERSISTED, Level.PERSISTED, limits));
+        messages.put("welcome", new Message.Welcome(3, MS, "node-1", 271, Level.PERSISTED, Level.PERSISTED, limits));
         messages.put("store", new Message.Store(0, 0x0123456789abcdefL, 1));
         messages.put("store, high bits", new Message.Store(300, -1, BIG));
         messages.put("ack, nothing", new Message.Ack(Level.APPLIED, List.of(), List.of(), MS));
