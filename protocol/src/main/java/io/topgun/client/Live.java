@@ -6,16 +6,17 @@ import io.topgun.crdt.TextOrder;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.ProtocolException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -77,7 +78,9 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /** Number of entries, which are walked to count them. */
     public final int size() {
-        return Walk.collect(replica, Collectors.summingInt(entry -> 1));
+        AtomicInteger size = new AtomicInteger();
+        Walk.over(replica, (key, cell) -> size.incrementAndGet());
+        return size.get();
     }
 
     /**
@@ -100,7 +103,9 @@ public abstract sealed class Live<V> permits LiveMap, LiveOrMap, LiveCounters {
 
     /** All entries as they are now, in no order, without those that are not of this map's type. */
     public final Stream<Map.Entry<String, V>> entries() {
-        return Walk.collect(replica, Collectors.toList()).stream()
+        List<Map.Entry<String, Cell>> cells = new ArrayList<>();
+        Walk.over(replica, (key, cell) -> cells.add(Map.entry(key, cell)));
+        return cells.stream()
                 .flatMap(entry -> readable(entry.getKey(), Optional.of(entry.getValue())).stream())
                 .flatMap(entry -> entry.value().map(value -> Map.entry(entry.key(), value)).stream());
     }

@@ -1,44 +1,48 @@
 package io.topgun.client;
 
-import io.topgun.client.repair.Slice;
 import io.topgun.crdt.Cell;
+import io.topgun.crdt.Partitions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.stream.Collector;
 
-/** A walk over all that a replica shows, by any thread and without a lock. What changes meanwhile comes once, as it was or as it is. */
+/** A walk over all that a replica shows, by any thread and without waiting. What changes meanwhile comes once, as it was or as it is. */
 final class Walk {
     private Walk() {}
 
-    /** The collector may be begun again. */
-    static <A, R> R collect(Replica replica, Collector<Map.Entry<String, Cell>, A, R> collector) {
-        BiConsumer<A, Map.Entry<String, Cell>> add = collector.accumulator();
-        while (true) {
-            int setbacks = replica.setbacks().get();
-            A all = collector.supplier().get();
-            forEach(replica, (key, cell) -> add.accept(all, Map.entry(key, cell)));
-            // Else a cell has moved against the order of the walk, and may have been found in neither place.
-            if (replica.setbacks().get() == setbacks) {
-                return collector.finisher().apply(all);
-            }
-        }
-    }
-
-    private static void forEach(Replica replica, BiConsumer<String, Cell> action) {
+    static void over(Replica replica, BiConsumer<String, Cell> action) {
         long nowMs = replica.nowMs();
+        int setbacks = replica.setbacks().get();
         // First what lies over: once confirmed, it is found below.
         Map<String, Cell> own = replica.overlaid();
+        for (int partition = 0; partition < Partitions.COUNT; partition++) {
+            List<Map.Entry<String, Cell>> confirmed = new ArrayList<>();
+            replica.slice(partition).forEach((key, cell) -> confirmed.add(Map.entry(key, cell)));
+            // A repair moves cells the other way.
+            if (replica.setbacks().get() != setbacks) {
+                setbacks = replica.setbacks().get();
+                addOverlaid(replica, partition, own);
+            }
+            for (Map.Entry<String, Cell> entry : confirmed) {
+                if (!own.containsKey(entry.getKey()) && replica.isVisible(entry.getValue(), nowMs)) {
+                    action.accept(entry.getKey(), entry.getValue());
+                }
+            }
+        }
         own.forEach((key, cell) -> {
             if (replica.isSelected(cell) && replica.isVisible(cell, nowMs)) {
                 action.accept(key, cell);
             }
         });
-        for (Slice slice : replica.slices()) {
-            slice.forEach((key, cell) -> {
-                if (!own.containsKey(key) && replica.isVisible(cell, nowMs)) {
-                    action.accept(key, cell);
-                }
-            });
-        }
+    }
+
+    /** Not of the partitions before one, whose keys have been given. */
+    private static void addOverlaid(Replica replica, int firstPartition, Map<String, Cell> own) {
+        replica.overlaid().forEach((key, cell) -> {
+            if (!own.containsKey(key) && Partitions.of(key) >= firstPartition) {
+                own.put(key, cell);
+            }
+        });
     }
 }

@@ -15,11 +15,12 @@ import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,8 +41,12 @@ class RecedingTest {
 
     private void lose(Cell shown, long frontierMs) {
         slice.put(KEY, shown);
-        receding.of(replica).replacing(KEY, shown, Optional.empty(), frontierMs);
-        slice.remove(KEY);
+        lose(KEY, shown, frontierMs);
+    }
+
+    private void lose(String key, Cell shown, long frontierMs) {
+        receding.of(replica).replacing(key, shown, Optional.empty(), frontierMs);
+        replica.slice(Partitions.of(key)).remove(key);
     }
 
     @Test
@@ -56,19 +61,38 @@ class RecedingTest {
         assertEquals(Optional.empty(), replica.cell(KEY));
     }
 
-    /** The walk has passed the overlay, and not come to the slice. */
+    /** The walk has passed the overlay and one of the slices. */
     @Test
     void shouldShowItToWhoWalksTheMapJustThen() {
-        replica.lay("first", () -> SHOWN);
-        slice.put(KEY, SHOWN);
-        Function<Map.Entry<String, Cell>, String> keyWhileRepaired = entry -> {
-            if (slice.get(KEY).isPresent()) {
-                lose(0);
+        List<String> keys = List.of("a", "b", "c");
+        keys.forEach(key -> replica.slice(Partitions.of(key)).put(key, SHOWN));
+        List<String> walked = new ArrayList<>();
+        Walk.over(replica, (key, cell) -> {
+            if (walked.isEmpty()) {
+                keys.forEach(lost -> lose(lost, SHOWN, 0));
             }
-            return entry.getKey();
-        };
-        assertEquals(
-                Set.of("first", KEY), Walk.collect(replica, Collectors.mapping(keyWhileRepaired, Collectors.toSet())));
+            walked.add(key);
+        });
+        assertEquals(keys, walked.stream().sorted().toList());
+    }
+
+    /** He may be between the overlay and the slice. */
+    @Test
+    void shouldShowItToWhoReadsItJustThen() {
+        AtomicReference<String> next = new AtomicReference<>(KEY);
+        slice.put(KEY, SHOWN);
+        CompletableFuture<Void> repair = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 20_000; i++) {
+                String key = KEY + i;
+                replica.slice(Partitions.of(key)).put(key, SHOWN);
+                next.set(key);
+                lose(key, SHOWN, 0);
+            }
+        });
+        while (!repair.isDone()) {
+            assertEquals(Optional.of(SHOWN), replica.cell(next.get()));
+        }
+        repair.join();
     }
 
     @Test

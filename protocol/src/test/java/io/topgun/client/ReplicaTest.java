@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -205,7 +204,8 @@ class ReplicaTest {
         }
         replica.lay("changed", new Pending(valueAt(2)));
         replica.lay("removed", new Pending(ValueCell.remove(Stamp.of(2, 0, "w"))));
-        List<Map.Entry<String, Cell>> walked = Walk.collect(replica, Collectors.toCollection(ArrayList::new));
+        List<Map.Entry<String, Cell>> walked = new ArrayList<>();
+        Walk.over(replica, (key, cell) -> walked.add(Map.entry(key, cell)));
         walked.sort(Map.Entry.comparingByKey());
         assertEquals(List.of(Map.entry("changed", valueAt(2)), Map.entry("kept", valueAt(1))), walked);
     }
