@@ -72,7 +72,9 @@ final class LockOwner {
 
     /** The same owner to the nodes, for another thread. */
     LockOwner twin() {
-        return new LockOwner(resource, nodes, silent, tokens, leaseMs);
+        LockOwner twin = new LockOwner(resource, nodes, silent, tokens, leaseMs);
+        twin.token = token; // an application that ends may give no other
+        return twin;
     }
 
     /** Of those that there are now: a lock may be held while all nodes are replaced. */

@@ -109,12 +109,13 @@ final class Locks implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        List<LockOwner> waiters = List.copyOf(waiting); // first, as one may become a hold meanwhile
         List<FencedLock.Hold> last = List.copyOf(holds);
         last.forEach(FencedLock.Hold::revoke);
         long startNanos = System.nanoTime();
         // Behind the holds: one of these may have become one, which must not say that it is held once it is released.
         List<Thread> withdrawals =
-                waiting.stream().map(owner -> thread(owner.twin()::release)).toList();
+                waiters.stream().map(owner -> thread(owner.twin()::release)).toList();
         withdrawals.forEach(Thread::start);
         last.forEach(hold -> hold.awaitRelease(startNanos));
         try {

@@ -133,7 +133,8 @@ public final class TopGunClient implements AutoCloseable {
     /**
      * Takes no more writes; ends the connection and releases the locks once the server has acknowledged what was written. For that it waits 10 s at most, no
      * longer once it is interrupted, and only until it has asked all nodes once more in vain: then the futures of the others fail with
-     * {@code NOT_PERSISTED}, though a node may have some of them, and the log tells how many they are.
+     * {@code NOT_PERSISTED}, though a node may have some of them, and the log tells how many they are. Then it waits 3 s at most for
+     * the nodes to hear that its locks are released, and that it waits for none any more.
      */
     @Override
     public void close() {
