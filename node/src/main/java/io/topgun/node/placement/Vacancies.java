@@ -369,7 +369,7 @@ public final class Vacancies implements Demand {
         boolean areSomeToCome =
                 here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace);
         // Any other copy that is read sooner would be live with less.
-        boolean isHolderFirst = isAboutToBe && !isLive && running < wanted && isWaiting(recovery);
+        boolean isHolderFirst = isAboutToBe && !isLive && (running < wanted || returned == 0) && isWaiting(recovery);
         if (areSomeToCome || isHolderFirst) { // where new replicas have all slots, the holder needs one more
             return Math.min(Math.max(wanted - running, running == empty ? 1 : 0), returned);
         }

@@ -69,6 +69,17 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(3), missing());
     }
 
+    /** They have their slots long before they have read a large store, and the disk that is read first is live with what it has. */
+    @Test
+    void shouldReadTheDiskOfANodeThatWasReplacedOnlyWhenOneOfItsHeirsHasReadItsOwn() {
+        restarted(3, 4, 5);
+        IntStream.rangeClosed(3, 5).forEach(number -> node(number, 2, false, ReplicaState.STORED, number - 3));
+        node(1, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(), missing());
+        node(3, 2, false, ReplicaState.LIVE, 0);
+        assertEquals(Set.of(3), missing());
+    }
+
     /** It may be the last of all that were stopped, and be gone before anything is copied. */
     @Test
     void shouldWaitForThoseWhoHadItThoughItIsLiveOnANodeThatLeaves() {
