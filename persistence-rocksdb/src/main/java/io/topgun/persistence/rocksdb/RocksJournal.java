@@ -23,11 +23,13 @@ import scala.concurrent.Promise;
 public final class RocksJournal extends AsyncWriteJournal {
     private final EventLog events;
     private final BlockingReads reads;
+    private final BlockingReads lookups;
 
     RocksJournal() {
         RocksPersistence persistence = RocksPersistence.get(context().system());
         events = persistence.events();
         reads = persistence.reads();
+        lookups = persistence.lookups();
     }
 
     @Override
@@ -76,7 +78,7 @@ public final class RocksJournal extends AsyncWriteJournal {
         Promise<Long> promise = Futures.promise();
         events.awaitWrites(failure -> {
             if (failure != null) promise.failure(failure);
-            else reads.into(promise, () -> events.highestSequenceNr(persistenceId));
+            else lookups.into(promise, () -> events.highestSequenceNr(persistenceId));
         });
         return promise.future();
     }

@@ -35,6 +35,7 @@ public final class RocksPersistence implements Extension {
     private final EventLog events;
     private final SnapshotTable snapshots;
     private final BlockingReads reads;
+    private final BlockingReads lookups;
 
     /** The store of the system, opened by the first call. */
     public static RocksPersistence get(ClassicActorSystemProvider system) {
@@ -46,6 +47,7 @@ public final class RocksPersistence implements Extension {
         var dispatchers = system.dispatchers();
         var blocking = dispatchers.lookup(config.getString("read-dispatcher"));
         reads = new BlockingReads(blocking);
+        lookups = new BlockingReads(dispatchers.lookup(config.getString("lookup-dispatcher")));
         store = RocksStore.open(
                 StoreSettings.of(config),
                 dispatchers.lookup(config.getString("journal.plugin-dispatcher")),
@@ -144,6 +146,11 @@ public final class RocksPersistence implements Extension {
 
     BlockingReads reads() {
         return reads;
+    }
+
+    /** For reads of a row or two, which do not wait behind the others. */
+    BlockingReads lookups() {
+        return lookups;
     }
 
     /** The key under which Pekko keeps the extension. */

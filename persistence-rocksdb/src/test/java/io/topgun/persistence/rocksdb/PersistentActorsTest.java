@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -118,6 +119,21 @@ class PersistentActorsTest {
             Map<String, Integer> counts = answer.toCompletableFuture().get(20, TimeUnit.SECONDS);
             assertEquals(rounds * COMMANDS, counts.get("all"));
             assertEquals(rounds * COMMANDS / 4, counts.get("key-3"));
+        }
+    }
+
+    /** Pekko gives that call a time, and an actor whose time is over loads its snapshot anew: behind large ones none would ever recover. */
+    @Test
+    void shouldTellTheHighestNumberWhileOthersLoadTheirSnapshots() {
+        CompletableFuture<Void> loaded = new CompletableFuture<>();
+        try (TestSystem system = new TestSystem(dir)) {
+            try {
+                for (int n = 0; n < ACTORS; n++)
+                    system.persistence().reads().threads().execute(loaded::join);
+                assertEquals(0, new JournalProbe(system, "partition-7").replay().highest());
+            } finally {
+                loaded.complete(null);
+            }
         }
     }
 
