@@ -15,7 +15,9 @@ final class Footprint {
     /** Of a {@link Slice} without rows. */
     static final int SLICE_BYTES = 130;
 
-    private static final int ROW_BYTES = 140;
+    /** References take 8 bytes in a heap of 32 GB or more, and with ZGC; else HotSpot tells how it compresses them. */
+    private static final int ROW_BYTES = System.getProperty("java.vm.compressedOopsMode") == null ? 175 : 140;
+
     private static final int SUMS_BYTES = 24;
     private static final int TAG_BYTES = 44;
     private static final int SHARE_BYTES = 60;
