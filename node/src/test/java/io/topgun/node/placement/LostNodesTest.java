@@ -80,6 +80,16 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(3), missing());
     }
 
+    @Test
+    void shouldReadAnOlderCopyBesideNewReplicasWhenTheDiskOfTheOnlyHeirHangs() {
+        restarted(3);
+        node(3, 2, false, ReplicaState.STORED, 0);
+        trouble(3, NodeInfo.HANGS);
+        IntStream.rangeClosed(4, 5).forEach(number -> node(number, 2, false, ReplicaState.NEW, number - 3));
+        node(1, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(3), missing());
+    }
+
     /** It may be the last of all that were stopped, and be gone before anything is copied. */
     @Test
     void shouldWaitForThoseWhoHadItThoughItIsLiveOnANodeThatLeaves() {
