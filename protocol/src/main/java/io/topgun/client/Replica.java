@@ -9,6 +9,7 @@ import io.topgun.protocol.CellCodec;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.ProtocolException;
 import io.topgun.protocol.Selection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -245,9 +246,9 @@ final class Replica {
         return cell(key).filter(cell -> isVisible(cell, nowMs));
     }
 
-    /** A copy of the cells of the keys with an overlay, selected or not. */
+    /** The cells of the keys with an overlay, selected or not, as they come and go. */
     Map<String, Cell> overlaid() {
-        return new HashMap<>(merged);
+        return Collections.unmodifiableMap(merged);
     }
 
     /** Counts the cells that a repair takes out of a slice: each once it is in the overlay, and before it goes below. */

@@ -3,6 +3,7 @@ package io.topgun.client;
 import io.topgun.crdt.Cell;
 import io.topgun.crdt.Partitions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -15,7 +16,7 @@ final class Walk {
         long nowMs = replica.nowMs();
         int setbacks = replica.setbacks().get();
         // First what lies over: once confirmed, it is found below.
-        Map<String, Cell> own = replica.overlaid();
+        Map<String, Cell> own = new HashMap<>(replica.overlaid());
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             List<Map.Entry<String, Cell>> confirmed = new ArrayList<>();
             replica.slice(partition).forEach((key, cell) -> confirmed.add(Map.entry(key, cell)));
