@@ -88,6 +88,11 @@ final class Following {
         this.precedence = precedence;
     }
 
+    /** Its turn to read its disk may come minutes later, and who is live now be gone by then. */
+    void placedBeside(List<Sibling> siblings, long nowMs) {
+        precedence.siblings(siblings, false, nowMs);
+    }
+
     /** Of the same replica once it has recovered anew, as its journal had failed: who was live may have gone meanwhile. */
     Following again(Recovered now) {
         return new Following(now, patience, precedence);

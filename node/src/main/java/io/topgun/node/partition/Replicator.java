@@ -65,6 +65,7 @@ final class Replicator {
         this.notes = new LiveNotes(settings.retention());
         this.handOver = new HandOver(partition, ports, notes);
         this.following = new Following(Recovered.NOTHING, patience);
+        following.placedBeside(Sibling.of(ports.directory().view(), partition), steadyMs.getAsLong());
     }
 
     /** The replica has recovered; the listener is told what it is now, and whenever that changes. */

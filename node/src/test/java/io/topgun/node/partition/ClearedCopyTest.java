@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.protocol.Entry;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,20 @@ class ClearedCopyTest {
         replicas.settle();
         cleared.clear();
         replicas.settle();
+    }
+
+    /** It waits for its turn to read, which behind a large store takes minutes. Live, it would tell clients that there is nothing. */
+    @Test
+    void shouldWaitForSiblingsThatHaveGoneSinceItWasPlaced() {
+        cleared.whileItReadsItsDisk = () -> List.of(writer, near, late).forEach(SimulatedReplicas.Machine::stop);
+        cleared.start();
+        replicas.settle();
+        assertEquals(ReplicaState.NEW, cleared.own());
+
+        near.start();
+        replicas.settle();
+        assertEquals(ReplicaState.LIVE, cleared.own());
+        assertTrue(cleared.has(new Entry("m", "before", value(5, 1))));
     }
 
     /** No position of its log is good before its first change, not even the one that a comparison ends with. */

@@ -65,6 +65,8 @@ final class SimulatedReplicas {
         /** By its clients. */
         Level wanted = Level.REPLICATED;
 
+        Runnable whileItReadsItsDisk = () -> {};
+
         Machine(int index) {
             this.index = index;
             format();
@@ -119,6 +121,7 @@ final class SimulatedReplicas {
                             64,
                             TestInbox.<Roots>create().getRef(),
                             TestInbox.<ReadReply>create().getRef()));
+            whileItReadsItsDisk.run();
             replicator = Optional.of(started);
             started.recovered(state, this::report);
         }
