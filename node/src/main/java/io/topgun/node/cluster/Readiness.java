@@ -39,6 +39,9 @@ public final class Readiness {
     /** Whether this node leaves a cluster that goes on; one that is cut off sees none any more in the end. */
     private volatile boolean othersStay;
 
+    /** Whether it has seen some partition live nowhere before it was settled, as behind a stop of all. */
+    private volatile boolean hasSeenBroken;
+
     /**
      * The readiness of a node that starts.
      *
@@ -49,6 +52,8 @@ public final class Readiness {
         this.directory = directory;
         this.replicas = replicas;
         this.awaited = awaited;
+        directory.listen(
+                view -> hasSeenBroken = hasSeenBroken || (!isSettledOnce() && view.isComplete() && !view.isWhole()));
         var unused = when(view -> isSettledOnce() || isSettled(view, replicas)).thenAccept(whenSettled::complete);
     }
 
@@ -129,11 +134,38 @@ public final class Readiness {
 
     /** Who joins hears of the others before it is a member, and of its own last run as if that still answered. */
     private boolean isSettled(ClusterView view, int wanted) {
-        if (!view.isComplete() || whyNotServing(view).isPresent()) {
+        if (!view.isComplete()
+                || whyNotServing(view).isPresent()
+                || whyNotReplaced(view).isPresent()) {
             return false;
         }
         Room room = Room.of(view);
         return ClusterView.partitions(partition -> lacksReplica(view, room, partition, wanted)) == 0;
+    }
+
+    /**
+     * One that is back behind its grace has no replica to wait for, but those made in its place: a rollout that goes by readiness would stop
+     * the others that have them meanwhile. Not where all start, as then nobody might serve.
+     */
+    private Optional<String> whyNotReplaced(ClusterView view) {
+        int copied = hasSeenBroken ? 0 : ClusterView.partitions(partition -> isBeingReplaced(partition, view));
+        return copied == 0
+                ? Optional.empty()
+                : Optional.of(copied + " partitions that this node had are being copied to others");
+    }
+
+    private boolean isBeingReplaced(int partition, ClusterView view) {
+        ReplicaState own = view.own().replicas().of(partition);
+        return (own == ReplicaState.STORED || own == ReplicaState.HANDED_OVER)
+                && directory.slot(view.own(), partition) < 0
+                && view.count(partition, Readiness::isLive) < replicas
+                && staying(view).anyMatch(node -> !node.hangs() && isGetting(node, partition));
+    }
+
+    /** Whether a node copies a partition, or reads it from its disk. */
+    private boolean isGetting(NodeInfo node, int partition) {
+        ReplicaState state = node.replicas().of(partition);
+        return state.isRunning() ? !isLive(state) : directory.slot(node, partition) >= 0 && !node.hangs();
     }
 
     /**
@@ -165,7 +197,7 @@ public final class Readiness {
         }
         return isSettledOnce()
                 ? whyNotWhole(view)
-                : whyNotServing(view).or(() -> Optional.of("replicas are being placed"));
+                : whyNotServing(view).or(() -> whyNotReplaced(view)).or(() -> Optional.of("replicas are being placed"));
     }
 
     /** Whether {@link #whenSettled} is complete. */
@@ -250,13 +282,10 @@ public final class Readiness {
                         .anyMatch(one -> isCopied(one, now) || now.moving().contains(one));
     }
 
-    private static boolean isCopied(int partition, ClusterView view) {
+    private boolean isCopied(int partition, ClusterView view) {
         boolean hasSource = isLive(view.own().replicas().of(partition))
                 || !view.heirs(partition).isEmpty();
-        return hasSource
-                && staying(view)
-                        .map(node -> node.replicas().of(partition))
-                        .anyMatch(state -> state.isRunning() && !isLive(state));
+        return hasSource && staying(view).anyMatch(node -> isGetting(node, partition));
     }
 
     private static Stream<NodeInfo> staying(ClusterView view) {

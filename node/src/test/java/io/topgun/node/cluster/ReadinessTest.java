@@ -30,7 +30,7 @@ class ReadinessTest {
     /** A directory whose nodes are set by the test. */
     static final class Nodes implements Directory {
         private final List<Consumer<ClusterView>> listeners = new CopyOnWriteArrayList<>();
-        private final Set<NodeId> withSlots = new HashSet<>();
+        final Set<NodeId> withSlots = new HashSet<>();
         private ClusterView view = new ClusterView(id(1), List.of(node(1, false, Replicas.NONE)));
 
         synchronized void set(NodeInfo... nodes) {
@@ -70,7 +70,7 @@ class ReadinessTest {
         return new NodeId("pekko://topgun@127.0.0." + number + ":7270", number);
     }
 
-    private static NodeInfo node(int number, boolean isLeaving, Replicas replicas) {
+    static NodeInfo node(int number, boolean isLeaving, Replicas replicas) {
         return new NodeInfo(id(number), number, 1, "", true, isLeaving, replicas);
     }
 
