@@ -153,7 +153,7 @@ final class ClientCore implements Connection.Owner {
     /** Has a listener told of what changes in a map, which is opened again if it was let go of. */
     Runnable subscribe(Live<?> live, Consumer<Set<String>> listener) {
         return turns.call(() -> {
-            open(live);
+            live.replica = reopen(live.replica);
             return live.replica.listeners().add(listener);
         });
     }
@@ -163,16 +163,16 @@ final class ClientCore implements Connection.Owner {
         if (live.replica.isReleased()) {
             turns.execute(() -> {
                 Optional<Cell> shown = live.replica.cell(key);
-                open(live);
-                shown.filter(it -> live.replica.isBehind()).ifPresent(it -> receding.showAhead(live.replica, key, it));
+                Replica next = reopen(live.replica);
+                shown.filter(it -> next.isBehind()).ifPresent(it -> receding.showAhead(next, key, it));
+                live.replica = next; // last, as others read it
             });
         }
     }
 
     /** Opens a map again if it was let go of, with the cells that it had. */
-    private void open(Live<?> live) {
-        Replica before = live.replica;
-        live.replica = open(before.name(), before.map().name(), before.map().kind(), Optional.of(before));
+    private Replica reopen(Replica before) {
+        return open(before.name(), before.map().name(), before.map().kind(), Optional.of(before));
     }
 
     boolean release(String name) {
@@ -248,7 +248,7 @@ final class ClientCore implements Connection.Owner {
     CompletableFuture<Void> whenSynced(Live<?> live) {
         return turns.call(() -> {
             if (live.replica.isReleased()) {
-                open(live);
+                live.replica = reopen(live.replica);
             }
             return live.replica.listeners().await(live.replica.synced(), turns::outside);
         });

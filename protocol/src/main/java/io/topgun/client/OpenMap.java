@@ -264,13 +264,15 @@ final class OpenMap {
         replicas.stream().filter(replica -> replica.isBorrowing(key)).forEach(replica -> replica.refresh(key));
     }
 
+    /** A replica is about to have an entry, or to have it no more. */
+    void comesOrGoes(Replica where, String key, Optional<Cell> after) {
+        if (where.isSelection()) { // a comparison does not tell the stamp of what has taken it away
+            after.ifPresentOrElse(cell -> receding.onEntered(where, key, cell), () -> receding.onLeft(where, key));
+        }
+    }
+
     /** The confirmed cell of a key is another one in some replica: those that lack it may show what is written to it. */
     void onReplaced(Replica where, String key, Optional<Cell> before, Optional<Cell> after) {
-        if (where.isSelection() && after.isEmpty()) {
-            receding.onLeft(where, key); // a comparison does not tell the stamp of what has taken it away
-        } else if (where.isSelection() && before.isEmpty()) {
-            after.ifPresent(cell -> receding.onEntered(where, key, cell));
-        }
         for (Replica other : replicas) {
             if (other != where && other.isBorrowing(key)) {
                 Optional<Cell> kept = receding.shown(where, key);

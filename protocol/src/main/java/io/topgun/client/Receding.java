@@ -84,8 +84,17 @@ final class Receding {
      * @param needsEntry whether it goes when the entry leaves, as the server may have something later of which it tells nothing here
      */
     void keep(Replica replica, String key, Cell cell, boolean needsEntry) {
+        keep(replica, key, cell, needsEntry, Optional.empty());
+    }
+
+    /** The same over an entry that is about to come. */
+    private void keep(Replica replica, String key, Cell cell, boolean needsEntry, Optional<Cell> entering) {
         Shown shown = new Shown(cell, needsEntry, elapsedMs.getAsLong() + SHOWN_FOR_MS);
-        replica.lay(key, shown);
+        if (entering.isPresent()) {
+            replica.lay(key, shown, entering);
+        } else {
+            replica.lay(key, shown);
+        }
         Entry entry = new Entry(replica, key);
         merged.merge(entry, cell, Kinds::merge);
         Deque<Shown> ofEntry = all.computeIfAbsent(entry, none -> new ArrayDeque<>(1));
@@ -121,18 +130,19 @@ final class Receding {
         return recent;
     }
 
-    /** A selection was sent an entry, which may be from before own writes that did not concern it. */
+    /** A selection is about to have an entry, which may be from before own writes that did not concern it. */
     void onEntered(Replica selection, String key, Cell entry) {
         Optional<Cell> shown = shown(selection, key);
         recent.get(selection.map(), key)
                 .filter(own -> !Cells.contains(Cells.merge(shown, entry), own))
-                .ifPresent(own -> keep(selection, key, own, shown.isEmpty() || needsEntry(selection, key)));
+                .ifPresent(own ->
+                        keep(selection, key, own, shown.isEmpty() || needsEntry(selection, key), Optional.of(entry)));
     }
 
-    /** A selection has an entry no more. */
+    /** A selection is about to lose an entry. */
     void onLeft(Replica selection, String key) {
         if (needsEntry(selection, key)) {
-            forget(selection, key);
+            lift(selection, key); // it is refreshed once it has gone
         }
     }
 

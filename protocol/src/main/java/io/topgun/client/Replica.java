@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * is always their merge, if that is selected, so a refused write rolls back by leaving. One thread at a time changes it; any may read
  * meanwhile.
  */
-final class Replica {
+final class Replica implements Slice.Observer {
     private final String name;
     private final OpenMap map;
     private final Optional<Selection> selection;
@@ -70,7 +70,7 @@ final class Replica {
         this.turns = turns;
         this.news = new News(clock, this::isVisible, () -> turns.touch(this));
         slices = IntStream.range(0, Partitions.COUNT)
-                .mapToObj(partition -> new Slice(codec, this::confirmed, selection))
+                .mapToObj(partition -> new Slice(codec, this, selection))
                 .toList();
     }
 
@@ -251,7 +251,7 @@ final class Replica {
         return Collections.unmodifiableMap(merged);
     }
 
-    /** Counts the cells that a repair takes out of a slice: each once it is in the overlay, and before it goes below. */
+    /** Counts the changes of slices that the overlay hides, and a walk must not see: each before it is made. */
     AtomicInteger setbacks() {
         return setbacks;
     }
@@ -338,7 +338,16 @@ final class Replica {
         show(key, before);
     }
 
-    private void confirmed(String key, Optional<Cell> before, Optional<Cell> after, Optional<Cell> delta) {
+    @Override
+    public void comesOrGoes(String key, Optional<Cell> after) {
+        map.comesOrGoes(this, key, after);
+        if (merged.containsKey(key)) {
+            setbacks.incrementAndGet();
+        }
+    }
+
+    @Override
+    public void replaced(String key, Optional<Cell> before, Optional<Cell> after, Optional<Cell> delta) {
         // What is written from now on is later than what is here.
         after.ifPresent(clock::observe);
         if (delta.isPresent() && !isSelection() && merged.containsKey(key)) {

@@ -268,8 +268,7 @@ final class Sender {
             repeatAccepted();
         }
         if (reached.compareTo(level) >= 0) {
-            ops.forEach(op -> confirm(op, reached));
-            refresh(ops.stream().filter(op -> op.isOverruled).toList());
+            confirm(ops, reached);
         } else if (canReachLevel() && !ops.isEmpty()) {
             outbox.hold(ops, State.ACCEPTED, nowMs + BackOff.repeatMs(attempt(ops), random.nextDouble()));
         } else {
@@ -314,11 +313,12 @@ final class Sender {
         return outbox.all().stream().filter(condition).toList();
     }
 
-    private void confirm(PendingOp op, Level reached) {
-        clock.observe(op.cell());
-        op.replica.map().confirm(op.key, op, op.isOverruled);
-        op.settle(turns, result -> result.complete(reached));
-        remove(op); // last: if any of that fails it is sent, and confirmed, again
+    private void confirm(List<PendingOp> ops, Level reached) {
+        ops.forEach(op -> clock.observe(op.cell()));
+        ops.forEach(op -> op.replica.map().confirm(op.key, op, op.isOverruled));
+        refresh(ops.stream().filter(op -> op.isOverruled).toList());
+        ops.forEach(op -> op.settle(turns, result -> result.complete(reached)));
+        ops.forEach(this::remove); // last: if any of that fails they are sent, and confirmed, again
     }
 
     private static ProtocolException refusal(PendingOp op, Rejection rejection) {

@@ -199,7 +199,7 @@ final class Subscriptions {
                 subscription.replica.slice(partition).onLive(entry.key(), entry.cell());
             }
         }
-        merge(partition, delta.entries(), position);
+        merge(partition, farewellsLast(delta.entries()), position);
         deferred.put(partition, position); // not before: if that fails, the next connection has to ask for it again
         Set<Subscription> moved = new HashSet<>();
         for (Entry entry : delta.entries()) {
@@ -208,6 +208,18 @@ final class Subscriptions {
                 move(subscription.replica.slice(partition), position);
             }
         }
+    }
+
+    /** What is written to an entry that moves lies over it all along: it comes to one selection before it leaves another. */
+    private List<Entry> farewellsLast(List<Entry> entries) {
+        List<Entry> all = new ArrayList<>(entries.size());
+        List<Entry> last = new ArrayList<>();
+        for (Entry entry : entries) {
+            Subscription to = byMap.get(entry.map());
+            (to == null || to.replica.isSelected(entry.cell()) ? all : last).add(entry);
+        }
+        all.addAll(last);
+        return all;
     }
 
     /** Also where a slice is not caught up, or a forgotten removal would outrank what comes next as another kind. */

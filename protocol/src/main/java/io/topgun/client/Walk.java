@@ -16,16 +16,18 @@ final class Walk {
         long nowMs = replica.nowMs();
         int setbacks = replica.setbacks().get();
         // First what lies over: once confirmed, it is found below.
-        Map<String, Cell> own = new HashMap<>(replica.overlaid());
+        Map<String, Cell> overlaid = replica.overlaid();
+        Map<String, Cell> own = new HashMap<>(overlaid);
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             List<Map.Entry<String, Cell>> confirmed = new ArrayList<>();
             replica.slice(partition).forEach((key, cell) -> confirmed.add(Map.entry(key, cell)));
-            // A repair moves cells the other way.
+            // A key may have left the slice that is in the overlay only since.
             if (replica.setbacks().get() != setbacks) {
                 setbacks = replica.setbacks().get();
-                addOverlaid(replica, partition, own);
+                addOverlaid(overlaid, partition, own);
             }
             for (Map.Entry<String, Cell> entry : confirmed) {
+                own.computeIfAbsent(entry.getKey(), overlaid::get); // it may have been written since
                 if (!own.containsKey(entry.getKey()) && replica.isVisible(entry.getValue(), nowMs)) {
                     action.accept(entry.getKey(), entry.getValue());
                 }
@@ -39,8 +41,8 @@ final class Walk {
     }
 
     /** Not of the partitions before one, whose keys have been given. */
-    private static void addOverlaid(Replica replica, int firstPartition, Map<String, Cell> own) {
-        replica.overlaid().forEach((key, cell) -> {
+    private static void addOverlaid(Map<String, Cell> overlaid, int firstPartition, Map<String, Cell> own) {
+        overlaid.forEach((key, cell) -> {
             if (!own.containsKey(key) && Partitions.of(key) >= firstPartition) {
                 own.put(key, cell);
             }

@@ -42,7 +42,10 @@ final class Board {
     final Selection doing = codec.select("todos", Map.of("list", "doing"), Limits.defaults());
     final SelectingNode node = new SelectingNode(List.of(todo, doing));
     long nowMs = 1_700_000_000_000L;
-    final ClientClock clock = new ClientClock(() -> nowMs, () -> 0, "me");
+    /** As another thread in the midst of a turn: the clock is read behind each change of what is shown. */
+    Runnable meanwhile = () -> {};
+
+    final ClientClock clock = new ClientClock(this::readClock, () -> 0, "me");
     final Turns turns = TestTurns.create();
     final Receding receding = new Receding(() -> nowMs);
     final Subscriptions subscriptions = new Subscriptions(receding);
@@ -56,6 +59,11 @@ final class Board {
         subscriptions.add(todos);
         subscriptions.add(doings);
         subscriptions.on(new Message.Store(0, 100, 1));
+    }
+
+    private long readClock() {
+        meanwhile.run();
+        return nowMs;
     }
 
     void goLive() {

@@ -54,6 +54,9 @@ public final class Slice {
     public interface Observer {
         /** With the delta, if that is all that has come to the cell before. */
         void replaced(String key, Optional<Cell> before, Optional<Cell> after, Optional<Cell> delta);
+
+        /** Before others can read that a key has its first cell, or none any more. */
+        default void comesOrGoes(String key, Optional<Cell> after) {}
     }
 
     /** The codec may be that of other slices, too, which the same thread changes. */
@@ -180,6 +183,9 @@ public final class Slice {
                 return;
             }
             departed.get().remove(key);
+            if (!cells.containsKey(key)) {
+                observer.comesOrGoes(key, Optional.of(cell));
+            }
         }
         Held before = cells.put(key, new Held(cell));
         observer.replaced(key, Optional.ofNullable(before).map(held -> held.cell), Optional.of(cell), delta);
@@ -190,6 +196,9 @@ public final class Slice {
     }
 
     public void remove(String key) {
+        if (cells.containsKey(key)) {
+            observer.comesOrGoes(key, Optional.empty());
+        }
         Held before = cells.remove(key);
         if (before != null) {
             observer.replaced(key, Optional.of(before.cell), Optional.empty(), Optional.empty());
