@@ -339,7 +339,7 @@ public final class Vacancies implements Demand {
         int better = 0;
         boolean isLive = false;
         boolean isAboutToBe = false;
-        boolean isBeingRead = false;
+        boolean willBeRead = false;
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
         for (NodeInfo node : staying) {
             ReplicaState state = node.replicas().of(partition);
@@ -357,7 +357,7 @@ public final class Vacancies implements Demand {
             parted += hadIt && isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
             isLive |= state == ReplicaState.LIVE;
             isAboutToBe |= hadIt && state == ReplicaState.STORED;
-            isBeingRead |= hadIt && state == ReplicaState.STORED && isRunning && !node.hangs();
+            willBeRead |= hadIt && state == ReplicaState.STORED && !node.hangs();
             unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
             heirs += isReadable && state == ReplicaState.STORED && !holders.hadNothing(node) ? 1 : 0;
             kept += !isRunning && !isReadable && keeps(back.get(node.id().address()), partition) ? 1 : 0;
@@ -372,7 +372,7 @@ public final class Vacancies implements Demand {
                 here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace);
         // Any other copy that is read sooner would be live with less.
         boolean isHolderFirst =
-                isAboutToBe && !isLive && (running < wanted || (isBeingRead && returned == 0)) && isWaiting(recovery);
+                isAboutToBe && !isLive && (running < wanted || (willBeRead && returned == 0)) && isWaiting(recovery);
         if (areSomeToCome || isHolderFirst) { // where new replicas have all slots, the holder needs one more
             return Math.min(Math.max(wanted - running, running == empty ? 1 : 0), returned);
         }

@@ -81,6 +81,16 @@ class LostNodesTest extends SeenNodes {
     }
 
     @Test
+    void shouldReadNoOlderCopyBeforeThatOfAnHeirWhoTakesNoSlotsYet() {
+        restarted(3);
+        node(3, 2, false, ReplicaState.STORED, -1);
+        node(2, 2, false, ReplicaState.NEW, 0);
+        IntStream.rangeClosed(4, 5).forEach(number -> node(number, 2, false, ReplicaState.NEW, number - 3));
+        node(1, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(), missing(node -> node.storeId() != 3));
+    }
+
+    @Test
     void shouldReadAnOlderCopyBesideNewReplicasWhenTheDiskOfTheOnlyHeirHangs() {
         restarted(3);
         node(3, 2, false, ReplicaState.STORED, 0);
