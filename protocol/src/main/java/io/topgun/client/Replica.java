@@ -341,7 +341,7 @@ final class Replica implements Slice.Observer {
     @Override
     public void comesOrGoes(String key, Optional<Cell> after) {
         map.comesOrGoes(this, key, after);
-        if (merged.containsKey(key)) {
+        if (after.isEmpty() && merged.containsKey(key)) {
             setbacks.incrementAndGet();
         }
     }
