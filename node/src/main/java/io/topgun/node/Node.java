@@ -269,6 +269,7 @@ final class Node {
         }
         vacancies.begin(NodeClock.awakeMs());
         readiness.doWithFewerAfter(Readiness.PATIENCE_MS);
+        readiness.doWithoutHeirsAfter(settings.cluster().recoveryTimeout().toMillis());
         startReplicas(settings, peers, hub);
         membership.join(settings.cluster(), seeds, directory, stored.isEmpty());
         new Leaving(directory, membership, readiness, locks)

@@ -39,8 +39,8 @@ public final class Readiness {
     /** Whether this node leaves a cluster that goes on; one that is cut off sees none any more in the end. */
     private volatile boolean othersStay;
 
-    /** Whether it has seen some partition live nowhere before it was settled, as behind a stop of all. */
-    private volatile boolean hasSeenBroken;
+    /** Until it has seen some partition live nowhere, as behind a stop of all: there all might wait so, and nobody serve. */
+    private volatile boolean waitsForHeirs = true;
 
     /**
      * The readiness of a node that starts.
@@ -52,8 +52,8 @@ public final class Readiness {
         this.directory = directory;
         this.replicas = replicas;
         this.awaited = awaited;
-        directory.listen(
-                view -> hasSeenBroken = hasSeenBroken || (!isSettledOnce() && view.isComplete() && !view.isWhole()));
+        var unusedWatch = when(view -> isSettledOnce() || (view.isComplete() && !view.isWhole()))
+                .thenRun(() -> waitsForHeirs = false);
         var unused = when(view -> isSettledOnce() || isSettled(view, replicas)).thenAccept(whenSettled::complete);
     }
 
@@ -121,6 +121,16 @@ public final class Readiness {
         });
     }
 
+    /** Ends the wait for the replicas that others make of what this node had: one of them may never get there. */
+    public void doWithoutHeirsAfter(long patienceMs) {
+        CompletableFuture.delayedExecutor(patienceMs, TimeUnit.MILLISECONDS).execute(() -> {
+            waitsForHeirs = false;
+            if (!isSettledOnce()) {
+                doWithFewerAfter(0);
+            }
+        });
+    }
+
     private boolean isSettledWithFewer(ClusterView view) {
         return ClusterView.partitions(partition -> isToBeRead(view.own(), partition)) == 0
                 && isSettled(view, Math.min(REMAINING, replicas));
@@ -145,10 +155,10 @@ public final class Readiness {
 
     /**
      * One that is back behind its grace has no replica to wait for, but those made in its place: a rollout that goes by readiness would stop
-     * the others that have them meanwhile. Not where all start, as then nobody might serve.
+     * the others that have them meanwhile.
      */
     private Optional<String> whyNotReplaced(ClusterView view) {
-        int copied = hasSeenBroken ? 0 : ClusterView.partitions(partition -> isBeingReplaced(partition, view));
+        int copied = waitsForHeirs ? ClusterView.partitions(partition -> isBeingReplaced(partition, view)) : 0;
         return copied == 0
                 ? Optional.empty()
                 : Optional.of(copied + " partitions that this node had are being copied to others");
@@ -159,7 +169,7 @@ public final class Readiness {
         return (own == ReplicaState.STORED || own == ReplicaState.HANDED_OVER)
                 && directory.slot(view.own(), partition) < 0
                 && view.count(partition, Readiness::isLive) < replicas
-                && staying(view).anyMatch(node -> !node.hangs() && isGetting(node, partition));
+                && staying(view).anyMatch(node -> !node.lags() && isGetting(node, partition));
     }
 
     /** Whether a node copies a partition, or reads it from its disk. */

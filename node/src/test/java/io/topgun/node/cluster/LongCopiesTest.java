@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,13 @@ class LongCopiesTest {
 
         besideTwoLiveOnes(own, staying(4, ReplicaState.LIVE));
         assertEquals(Optional.empty(), readiness.whyNot());
+    }
+
+    @Test
+    void shouldNotWaitForEver() throws Exception {
+        besideTwoLiveOnes(ReplicaState.HANDED_OVER, staying(4, ReplicaState.NEW));
+        readiness.doWithoutHeirsAfter(0);
+        readiness.whenSettled().toCompletableFuture().get(1, TimeUnit.MINUTES);
     }
 
     @Test
