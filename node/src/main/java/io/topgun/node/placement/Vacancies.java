@@ -325,69 +325,40 @@ public final class Vacancies implements Demand {
     }
 
     private int missing(int partition, int hosts, List<NodeInfo> staying, Predicate<NodeInfo> isOpen, Slots slots) {
-        int running = 0;
-        int empty = 0;
-        int here = 0;
-        int returned = 0;
-        int parted = 0;
-        int unread = 0;
-        int heirs = 0;
-        int handedOver = 0;
+        Tally has = new Tally(partition, holders);
         int kept = 0;
-        int stuck = 0;
-        int behind = 0;
-        int better = 0;
-        boolean isLive = false;
-        boolean isAboutToBe = false;
-        boolean willBeRead = false;
         // One that takes no slots, as it is too busy to say which it has, runs its replicas all the same.
         for (NodeInfo node : staying) {
-            ReplicaState state = node.replicas().of(partition);
             boolean isRunning = runs(node, partition, slots);
-            boolean isReadable = !isRunning && isOpen.test(node);
-            boolean hadIt = holders.had(node, partition);
-            running += isRunning ? 1 : 0;
-            stuck += isRunning && node.hangs() && state != ReplicaState.LIVE ? 1 : 0;
-            behind += state == ReplicaState.LIVE && node.lags() ? 1 : 0;
-            better += isReadable && !node.lags() ? 1 : 0;
-            boolean bringsNothing = isRunning && node.hangs() && !state.isRunning() && state != ReplicaState.STORED;
-            empty += state == ReplicaState.NEW || bringsNothing ? 1 : 0;
-            here += hadIt ? 1 : 0;
-            returned += hadIt && isReadable ? 1 : 0;
-            parted += hadIt && isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
-            isLive |= state == ReplicaState.LIVE;
-            isAboutToBe |= hadIt && state == ReplicaState.STORED;
-            willBeRead |= hadIt && state == ReplicaState.STORED && !node.hangs();
-            unread += isReadable && state == ReplicaState.STORED ? 1 : 0;
-            heirs += isReadable && state == ReplicaState.STORED && !holders.hadNothing(node) ? 1 : 0;
-            kept += !isRunning && !isReadable && keeps(back.get(node.id().address()), partition) ? 1 : 0;
-            handedOver += isReadable && state == ReplicaState.HANDED_OVER ? 1 : 0;
+            boolean isFree = !isRunning && isOpen.test(node);
+            has.add(node, isRunning, isFree);
+            kept += !isRunning && !isFree && keeps(back.get(node.id().address()), partition) ? 1 : 0;
         }
-        boolean isHeirNext = isAboutToBe && !isLive && staying.stream().noneMatch(NodeInfo::hangs);
-        if ((running == empty && heirs == 0) || isHeirNext) {
-            returned -= parted; // they were stopped behind this node: an heir of theirs goes first
-        }
+        boolean isToBeLive = has.isAboutToBe && !has.isLive;
+        boolean isHeirNext = isToBeLive && staying.stream().noneMatch(NodeInfo::hangs);
+        // Those who parted were stopped behind this node: an heir of theirs goes first.
+        int returned = has.returned - ((has.isEmpty() && has.heirs == 0) || isHeirNext ? has.parted : 0);
         int wanted = Math.min(replicationFactor, hosts);
         boolean areSomeToCome =
-                here < holders.count(partition) && isWaiting(running == empty && returned == 0 ? recovery : grace);
+                has.here < holders.count(partition) && isWaiting(has.isEmpty() && returned == 0 ? recovery : grace);
         // Any other copy that is read sooner would be live with less.
         boolean isHolderFirst =
-                isAboutToBe && !isLive && (running < wanted || (willBeRead && returned == 0)) && isWaiting(recovery);
+                isToBeLive && (has.running < wanted || (has.willBeRead && returned == 0)) && isWaiting(recovery);
         if (areSomeToCome || isHolderFirst) { // where new replicas have all slots, the holder needs one more
-            return Math.min(Math.max(wanted - running, running == empty ? 1 : 0), returned);
+            return Math.min(Math.max(wanted - has.running, has.isEmpty() ? 1 : 0), returned);
         }
         for (Away node : away.values()) {
             kept += keeps(node, partition) ? 1 : 0;
         }
         // Never more than wanted: of too many a live one would be taken away again.
-        int urgent = Math.min(URGENT + (isLive ? stuck : 0) + Math.min(behind, better), wanted);
-        int missing = Math.max(wanted - kept, urgent) - running;
+        int urgent = Math.min(URGENT + (has.isLive ? has.stuck : 0) + Math.min(has.behind, has.better), wanted);
+        int missing = Math.max(wanted - kept, urgent) - has.running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others, and none is live on a node that leaves.
-        boolean areWaiting = running == empty
-                && seen.stream().noneMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
-        boolean isToBeRead = areWaiting ? unread + handedOver > 0 : unread > 0 && running <= wanted;
-        return running > 0 && isToBeRead ? Math.max(1, missing) : missing;
+        boolean areWaiting =
+                has.isEmpty() && seen.stream().noneMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
+        boolean isToBeRead = areWaiting ? has.unread + has.handedOver > 0 : has.unread > 0 && has.running <= wanted;
+        return has.running > 0 && isToBeRead ? Math.max(1, missing) : missing;
     }
 
     /**
