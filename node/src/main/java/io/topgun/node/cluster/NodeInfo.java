@@ -67,6 +67,11 @@ public record NodeInfo(
         return failedMs > 0 || (leavesWithBadDisk() && !hangs());
     }
 
+    /** Whether it was told to stop. One whose store has failed counts as leaving, too, but stays and will want what it has missed. */
+    public boolean stops() {
+        return isLeaving && !hasFailed();
+    }
+
     /** Whether its store has failed, and that of the other has not, or later. */
     public boolean hasFailedBefore(NodeInfo other) {
         if (failedMs == 0 || other.failedMs == 0) {

@@ -5,8 +5,10 @@ import io.topgun.node.settings.SettingsException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -39,8 +41,8 @@ public final class Readiness {
     /** Whether this node leaves a cluster that goes on; one that is cut off sees none any more in the end. */
     private volatile boolean othersStay;
 
-    /** Until it has seen some partition live nowhere, as behind a stop of all: there all might wait so, and nobody serve. */
-    private volatile boolean waitsForHeirs = true;
+    /** The partitions for whose heirs it may wait: what is copied once one has had all its replicas is a move, and may be followed by more. */
+    private final Set<Integer> lacking = ConcurrentHashMap.newKeySet();
 
     /**
      * The readiness of a node that starts.
@@ -52,8 +54,20 @@ public final class Readiness {
         this.directory = directory;
         this.replicas = replicas;
         this.awaited = awaited;
-        var unusedWatch = when(view -> isSettledOnce() || (view.isComplete() && !view.isWhole()))
-                .thenRun(() -> waitsForHeirs = false);
+        IntStream.range(0, Partitions.COUNT).forEach(lacking::add);
+        directory.listen(this::noteReplicas);
+        settle();
+    }
+
+    /** None is waited for once one was live nowhere, as behind a stop of all: there all might wait so, and nobody serve. */
+    private void noteReplicas(ClusterView view) {
+        if (!isSettledOnce() && view.isComplete()) {
+            boolean isWhole = view.isWhole();
+            lacking.removeIf(partition -> !isWhole || view.count(partition, Readiness::isLive) >= replicas);
+        }
+    }
+
+    private void settle() {
         var unused = when(view -> isSettledOnce() || isSettled(view, replicas)).thenAccept(whenSettled::complete);
     }
 
@@ -124,9 +138,10 @@ public final class Readiness {
     /** Ends the wait for the replicas that others make of what this node had: one of them may never get there. */
     public void doWithoutHeirsAfter(long patienceMs) {
         CompletableFuture.delayedExecutor(patienceMs, TimeUnit.MILLISECONDS).execute(() -> {
-            waitsForHeirs = false;
-            if (!isSettledOnce()) {
-                doWithFewerAfter(0);
+            lacking.clear();
+            if (!isSettledOnce()) { // no other view may come
+                settle();
+                doWithFewerAfter(PATIENCE_MS);
             }
         });
     }
@@ -158,7 +173,8 @@ public final class Readiness {
      * the others that have them meanwhile.
      */
     private Optional<String> whyNotReplaced(ClusterView view) {
-        int copied = waitsForHeirs ? ClusterView.partitions(partition -> isBeingReplaced(partition, view)) : 0;
+        int copied =
+                ClusterView.partitions(partition -> lacking.contains(partition) && isBeingReplaced(partition, view));
         return copied == 0
                 ? Optional.empty()
                 : Optional.of(copied + " partitions that this node had are being copied to others");
@@ -168,8 +184,7 @@ public final class Readiness {
         ReplicaState own = view.own().replicas().of(partition);
         return (own == ReplicaState.STORED || own == ReplicaState.HANDED_OVER)
                 && directory.slot(view.own(), partition) < 0
-                && view.count(partition, Readiness::isLive) < replicas
-                && staying(view).anyMatch(node -> !node.lags() && isGetting(node, partition));
+                && staying(view).anyMatch(node -> !node.hangs() && isGetting(node, partition));
     }
 
     /** Whether a node copies a partition, or reads it from its disk. */
@@ -180,7 +195,8 @@ public final class Readiness {
 
     /**
      * A node that leaves, and stays if its store has failed, runs what it has and is given nothing; so one without memory, and another one
-     * whose disk hangs. Others keep their slots though their replicas cannot start, and none is placed instead: that is their trouble.
+     * whose disk hangs. What is not live on a failed store never will be. Others keep their slots though their replicas cannot start, and
+     * none is placed instead: that is their trouble.
      */
     private boolean lacksReplica(ClusterView view, Room room, int partition, int wanted) {
         int running = 0;
@@ -188,8 +204,9 @@ public final class Readiness {
         for (NodeInfo node : view.nodes()) {
             boolean isOther = !node.id().equals(view.self());
             boolean isStuck = isOther && node.hangs();
-            boolean runs =
-                    node.replicas().of(partition).isRunning() || (isOther && directory.slot(node, partition) >= 0);
+            ReplicaState state = node.replicas().of(partition);
+            boolean isReplaced = isOther && node.hasFailed() && !isLive(state);
+            boolean runs = !isReplaced && (state.isRunning() || (isOther && directory.slot(node, partition) >= 0));
             running += runs ? 1 : 0;
             hosts += runs || (!node.isLeaving() && !isStuck && room.isFor(node, partition)) ? 1 : 0;
         }
@@ -309,7 +326,7 @@ public final class Readiness {
     private static boolean othersStay(ClusterView before, ClusterView now) {
         return before.nodes().stream()
                 .filter(node -> !node.id().equals(before.self()))
-                .anyMatch(node -> !now.node(node.id()).orElse(node).isLeaving());
+                .anyMatch(node -> !now.node(node.id()).orElse(node).stops());
     }
 
     /**

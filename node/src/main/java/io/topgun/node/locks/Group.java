@@ -380,7 +380,10 @@ final class Group {
     private Set<Long> awaitOtherVoters(long patienceNanos) throws IOException, InterruptedException {
         Set<Long> voters = seat.raft().orElseThrow().voters();
         long untilNanos = System.nanoTime() + patienceNanos;
-        while (isNeeded(voters) && System.nanoTime() < untilNanos) {
+        // Those whose stores have failed stay, and take no vote.
+        while (isNeeded(voters)
+                && !directory.view().nodes().stream().allMatch(NodeInfo::isLeaving)
+                && System.nanoTime() < untilNanos) {
             watch();
             do { // amid a change the voters are those that are not agreed on yet
                 TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);

@@ -119,10 +119,15 @@ final class Voters {
                 .toList();
     }
 
-    /** Whether those who stay have a majority without those whose disks hang, or nobody stays who could want one. */
+    /** Whether those who stay have a majority without those that are silent or whose disks hang, or nobody stays who could want one. */
     static boolean areEnough(Set<Long> voters, ClusterView view) {
-        int working = (int) staying(voters, view).filter(node -> !node.hangs()).count();
-        return spare(working, voters.size()) >= 0 || view.nodes().stream().allMatch(NodeInfo::isLeaving);
+        int working = (int) staying(voters, view)
+                .filter(node -> node.isReachable() && !node.hangs())
+                .count();
+        return spare(working, voters.size()) >= 0
+                || view.nodes().stream()
+                        .allMatch(node ->
+                                node.isLeaving() && (node.stops() || node.id().equals(view.self())));
     }
 
     /** How many of those who are there may be lost; less than none if too few are there. */

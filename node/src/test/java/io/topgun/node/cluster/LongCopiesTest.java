@@ -5,11 +5,13 @@ import static io.topgun.node.cluster.ReadinessTest.id;
 import static io.topgun.node.cluster.ReadinessTest.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +51,44 @@ class LongCopiesTest {
         besideTwoLiveOnes(ReplicaState.HANDED_OVER, staying(4, ReplicaState.NEW));
         readiness.doWithoutHeirsAfter(0);
         readiness.whenSettled().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    }
+
+    /** Back within its grace, and late for the time in which it would wait for heirs. */
+    @Test
+    void shouldStillWaitForItsOwnReplicasThen() {
+        nodes.set(staying(1, ReplicaState.HANDED_OVER), staying(2, ReplicaState.LIVE), staying(3, ReplicaState.LIVE));
+        readiness.doWithoutHeirsAfter(0);
+        assertThrows(
+                TimeoutException.class,
+                () -> readiness.whenSettled().toCompletableFuture().get(300, TimeUnit.MILLISECONDS));
+    }
+
+    /** That was replaced, and stays until somebody looks after it. */
+    @Test
+    void shouldNotTakeTheReplicasOfAFailedStoreForItsOwn() {
+        NodeInfo failed = staying(4, ReplicaState.RETURNING).failed(1);
+        besideTwoLiveOnes(ReplicaState.STORED, failed);
+        assertEquals(Optional.of("replicas are being placed"), readiness.whyNot());
+
+        besideTwoLiveOnes(ReplicaState.LIVE, failed);
+        assertTrue(readiness.isSettledOnce());
+    }
+
+    /** Nodes come back to their old disks, and the one before this takes its share. */
+    @Test
+    void shouldNotWaitForMovesThatBeginMeanwhile() {
+        Replicas live = all(ReplicaState.LIVE);
+        besideTwoLiveOnes(ReplicaState.HANDED_OVER, node(4, false, live.with(1, ReplicaState.NEW)));
+        assertFalse(readiness.isSettledOnce());
+
+        besideTwoLiveOnes(ReplicaState.HANDED_OVER, node(4, false, live.with(2, ReplicaState.NEW)));
+        assertTrue(readiness.isSettledOnce());
+    }
+
+    @Test
+    void shouldWaitForAnHeirWhoseLinksAreNarrow() {
+        besideTwoLiveOnes(ReplicaState.HANDED_OVER, staying(4, ReplicaState.NEW).fault(NodeInfo.CONGESTED));
+        assertFalse(readiness.isSettledOnce());
     }
 
     @Test

@@ -325,17 +325,18 @@ class ReadinessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldTellWhatItHasNotHandedOverWhenItIsCutOffUnlessAllStop(boolean isOtherLeaving) {
+    @ValueSource(strings = {"stays", "has failed", "stops"})
+    void shouldTellWhatItHasNotHandedOverWhenItIsCutOffUnlessAllStop(String does) {
         Replicas live = all(ReplicaState.LIVE);
-        nodes.set(node(1, true, live), node(2, isOtherLeaving, live).reachable(false));
+        NodeInfo other = node(2, does.equals("stops"), live).reachable(false);
+        nodes.set(node(1, true, live), does.equals("has failed") ? other.failed(1) : other);
         Readiness readiness = new Readiness(nodes, 3, () -> Awaited.NOBODY);
         readiness.whenDispensable(100).toCompletableFuture().join();
 
         CompletableFuture<OptionalInt> left = readiness.notHandedOver().toCompletableFuture();
         nodes.set(node(1, true, all(ReplicaState.HANDED_OVER).with(7, ReplicaState.STORED)));
 
-        assertEquals(isOtherLeaving ? OptionalInt.empty() : OptionalInt.of(1), left.join());
+        assertEquals(does.equals("stops") ? OptionalInt.empty() : OptionalInt.of(1), left.join());
     }
 
     @Test

@@ -154,6 +154,13 @@ class VotersTest {
     }
 
     @Test
+    void shouldNotCountOnAVoterThatIsSilentWhenAnotherLeaves() {
+        List<NodeInfo> nodes = List.of(node(1, true, true), node(2, false, false), node(3, true, false));
+        assertFalse(Voters.areEnough(
+                Set.of(1L, 2L, 3L), new ClusterView(nodes.getFirst().id(), nodes)));
+    }
+
+    @Test
     void shouldHandOnToTheFurthestOfThoseThatAnswer() {
         List<NodeInfo> nodes =
                 List.of(node(1, true, true), node(2, false, false), node(3, true, false), node(4, true, false));
@@ -198,5 +205,9 @@ class VotersTest {
         assertFalse(Voters.areEnough(Set.of(1L, 2L, 3L), cluster(1, -2)));
         assertTrue(Voters.areEnough(Set.of(1L), cluster(1, -2)));
         assertTrue(Voters.areEnough(Set.of(1L, 2L, 3L), cluster(-1, -2, -3)));
+        List<NodeInfo> nodes = List.of(node(1, true, true), node(2, true, false).failed(1));
+        assertFalse(
+                Voters.areEnough(Set.of(1L), new ClusterView(nodes.getFirst().id(), nodes)));
+        assertTrue(Voters.areEnough(Set.of(2L), new ClusterView(nodes.getLast().id(), nodes)));
     }
 }
