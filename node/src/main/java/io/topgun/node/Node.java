@@ -108,14 +108,17 @@ final class Node {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
     private Node(NodeSettings settings) {
+        clock = NodeClock.system(ClockSettings.of(settings.section("clock")));
         sessionSettings = SessionSettings.of(
                 settings.section("session"),
                 settings.limits(),
-                Access.of(settings.tokens(), settings.section("auth.jwt")));
+                Access.of(
+                        settings.tokens(),
+                        settings.section("auth.jwt"),
+                        () -> clock.fault().isPresent()));
         replicaSettings = ReplicaSettings.of(
                 settings.section("replica"), settings.cluster().recoveryTimeout(), settings.limits());
         gridSettings = GridSettings.of(settings.section("gateway"));
-        clock = NodeClock.system(ClockSettings.of(settings.section("clock")));
         seeds = Seeds.in(settings.dataDir());
         KeptPort port = new KeptPort(settings.dataDir().resolve("cluster-port"));
         Config config = settings.cluster().port() == 0 && seeds.knowsOthers()
@@ -127,7 +130,7 @@ final class Node {
         WholeFile.makeDirectory(settings.dataDir()); // the store may be elsewhere
         storeDir = Path.of(settings.config().getString(RocksPersistence.CONFIG + ".dir"));
         logEnds = StoredPartitions.ends(store);
-        incarnations = StoredPartitions.begin(store, logEnds, storeDir.resolve("incarnations"));
+        incarnations = StoredPartitions.begin(store.incarnation(), logEnds, storeDir.resolve("incarnations"));
         membership = new Membership(system);
         directory = DistributedDirectory.start(system, self(membership.self(), store), membership.lastSeen(seeds));
         troubles = new Troubles(store, clock, membership, directory);

@@ -66,8 +66,8 @@ public final class StoredPartitions {
     }
 
     /** Notes in a file the {@link #ends} that this incarnation of the store begins with; not on the thread of an actor. */
-    public static Incarnations begin(RocksPersistence store, long[] ends, Path file) {
-        Incarnations now = read(file).begin(store.incarnation(), partition -> ends[partition]);
+    public static Incarnations begin(long incarnation, long[] ends, Path file) {
+        Incarnations now = read(file).begin(incarnation, partition -> ends[partition]);
         TextFile.replace(file, now.lines());
         return now;
     }

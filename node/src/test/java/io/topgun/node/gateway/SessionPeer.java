@@ -44,7 +44,7 @@ final class SessionPeer {
     private static final SourceTable ALL_OWN = table(OWN);
     private static final SessionMetrics METRICS = new SessionMetrics(new SimpleMeterRegistry());
     private static final Access ACCESS =
-            Access.of(List.of(), ConfigFactory.parseResources("topgun.conf").getConfig("topgun.auth.jwt"));
+            Access.of(List.of(), ConfigFactory.parseResources("topgun.conf").getConfig("topgun.auth.jwt"), () -> false);
 
     /** A question to a source that was not answered yet. */
     record Asked(Source source, int partition, PartitionReplica.Command question) {}
