@@ -1,6 +1,9 @@
 package io.topgun.node.partition;
 
+import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
+import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
 import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
@@ -72,9 +75,18 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, Allowed allowed, 
         return hasTouch() || ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && !fields.hasBase());
     }
 
-    /** Whether it has the touch of an object, for which one that still copies refuses all of it ({@link #refuseOlder}). */
+    /**
+     * Whether it has a touch, for which one that still copies refuses all of it ({@link #refuseOlder}): for that of a value once its stamp,
+     * which stays that of the write, is old.
+     */
     public boolean hasTouch() {
-        return ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && fields.isTouch());
+        return ops.stream().map(Op::delta).anyMatch(Apply::isTouch);
+    }
+
+    private static boolean isTouch(Cell delta) {
+        return delta instanceof ValueCell value
+                ? value.life().touchedMs() > Stamp.msOf(value.time())
+                : delta instanceof FieldsCell fields && fields.isTouch();
     }
 
     /** Completes it with every operation refused for the same reason. */

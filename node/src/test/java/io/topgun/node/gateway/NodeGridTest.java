@@ -169,10 +169,15 @@ class NodeGridTest {
     /** It would refuse that, and all that comes with it. */
     @Test
     void shouldHandATouchToOthersWhenItsReplicaCopies() {
-        Cell touch = FieldsCell.set(Stamp.of(1, 0, "w"), Life.of(0, 1_000, 2), new String[0], new byte[0]);
+        Stamp set = Stamp.of(1, 0, "w");
+        Life touched = Life.of(0, 1_000, 2);
         CopyingReplica own = new CopyingReplica(replicas, PARTITION);
         nodes.add(node("other"));
-        writes.expectMessage(new RemoteWrites.Send(PARTITION, submit(touch)));
+        for (Cell touch : List.of(
+                FieldsCell.set(set, touched, new String[0], new byte[0]),
+                ValueCell.set(set, new byte[] {1}, touched))) {
+            writes.expectMessage(new RemoteWrites.Send(PARTITION, submit(touch)));
+        }
         assertEquals(List.of(), own.taken());
     }
 }
