@@ -79,7 +79,8 @@ public final class Seeds {
 
     /** Whether a member was at this host, as this node itself. */
     public synchronized boolean knowsOneAt(String host) {
-        return kept.keySet().stream().anyMatch(member -> member.startsWith(host + ":"));
+        return kept.keySet().stream()
+                .anyMatch(member -> member.startsWith(host + ":") || member.startsWith("[" + host + "]:"));
     }
 
     /** Whether it knows of a node at another {@code host:port}. */

@@ -1,6 +1,7 @@
 package io.topgun.node.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,6 +47,14 @@ class SeedsTest {
     void shouldKeepASingleNodeThatItIsToJoinThoughItKnewNobody() {
         seeds().keepAtLast(Set.of(SECOND));
         assertEquals(List.of(SELF, SECOND), seeds().order(SELF, List.of(), 0));
+    }
+
+    /** A flag may have it bare, and members have it in brackets. */
+    @Test
+    void shouldKnowAMemberByItsAddressOfIpv6() {
+        seeds().keep(members("[fd00::2]:7270"), true);
+        assertTrue(seeds().knowsOneAt("fd00::2") && seeds().knowsOneAt("[fd00::2]"));
+        assertFalse(seeds().knowsOneAt("fd00::"));
     }
 
     @Test
