@@ -27,7 +27,7 @@ record ClusterOptions(int nodes, Path data, int port, int clusterPort, List<Stri
         int clusterPort = 7270;
         List<String> passed = new ArrayList<>();
         for (int i = 1; i < args.size(); i += 2) {
-            if (i + 1 == args.size()) {
+            if (i + 1 == args.size() || args.get(i + 1).isBlank()) {
                 throw new IllegalArgumentException(args.get(i) + " needs a value");
             }
             String value = args.get(i + 1);

@@ -7,6 +7,7 @@ import io.topgun.protocol.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -59,7 +60,7 @@ record ResumeState(long baseTime, String writer, String nodeId, String limits, l
                     text.getProperty("limits", ""),
                     Long.parseLong(text.getProperty("rows", "")),
                     Level.valueOf(text.getProperty("level", "PERSISTED"))));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | CharacterCodingException e) {
             return Optional.empty(); // a new import with new stamps is always right
         }
     }

@@ -56,6 +56,7 @@ class ClusterCommandTest {
                 "three",
                 "3 --data",
                 "3 --speed 9",
+                "3 --data ",
                 "3 --port many",
                 "3 --port 0",
                 "3 --cluster-port 65536"

@@ -43,6 +43,8 @@ class ResumeStateTest {
         }
         Files.writeString(file, "rows=-1\nbaseTime=0\nwriter=w\nnodeId=n");
         assertEquals(Optional.empty(), ResumeState.load(file));
+        Files.write(file, new byte[] {(byte) 0xff});
+        assertEquals(Optional.empty(), ResumeState.load(file));
     }
 
     @Test

@@ -24,6 +24,8 @@ record StoreSettings(
         int backgroundJobs) {
 
     StoreSettings {
+        // As of a variable that is not set: it would be a new store in the working directory.
+        if (dir.toString().isBlank()) throw new IllegalArgumentException("dir must not be empty");
         atLeastOne(queueWritesMax, "queue-writes-max");
         atLeastOne(batchWritesMax, "batch-writes-max");
         atLeastOne(batchBytesMax, "batch-bytes-max");

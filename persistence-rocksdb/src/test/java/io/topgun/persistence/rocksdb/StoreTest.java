@@ -1,6 +1,7 @@
 package io.topgun.persistence.rocksdb;
 
 import static io.topgun.persistence.rocksdb.TestStore.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -146,12 +147,21 @@ class StoreTest {
     @Test
     void shouldRefuseANewerFormat() throws RocksDBException {
         new TestStore(dir).close();
+        byte[] identity;
         try (RocksDB db = openRaw()) {
-            byte[] identity = db.get(Keys.STORE);
+            identity = db.get(Keys.STORE);
             identity[0]++;
             db.put(Keys.STORE, identity);
         }
         assertReason(Reason.FORMAT, () -> new TestStore(dir));
+        try (RocksDB db = openRaw()) {
+            assertArrayEquals(identity, db.get(Keys.STORE));
+        }
+    }
+
+    @Test
+    void shouldRefuseADirectoryWithoutAName() {
+        assertThrows(IllegalArgumentException.class, () -> TestStore.settings(Path.of("")));
     }
 
     @Test
