@@ -59,6 +59,7 @@ final class Connection implements WireClient.Listener {
     private final Owner owner;
     private final Executor turns;
     private final LongSupplier elapsedMs;
+    private final LongSupplier wallMs;
     private final long withinMs;
     private final long patienceMs;
     private final AtomicInteger framesOut = new AtomicInteger();
@@ -69,6 +70,7 @@ final class Connection implements WireClient.Listener {
     private Heartbeat heartbeat;
     private @Nullable WireClient wire;
     private long pingId;
+    private long askedWallMs;
     private boolean silent;
     private boolean sentAway;
 
@@ -78,11 +80,14 @@ final class Connection implements WireClient.Listener {
      * @param withinMs what the socket may take to open, and the node to answer the greeting
      * @param patienceMs what it may take to answer later
      * @param elapsedMs a clock that nobody sets
+     * @param wallMs one that goes on while the machine sleeps
      */
-    Connection(Owner owner, Executor turns, LongSupplier elapsedMs, long withinMs, long patienceMs) {
+    Connection(
+            Owner owner, Executor turns, LongSupplier elapsedMs, LongSupplier wallMs, long withinMs, long patienceMs) {
         this.owner = owner;
         this.turns = turns;
         this.elapsedMs = elapsedMs;
+        this.wallMs = wallMs;
         this.withinMs = withinMs;
         this.patienceMs = patienceMs;
         this.heartbeat = new Heartbeat(elapsedMs.getAsLong(), withinMs, patienceMs);
@@ -118,6 +123,7 @@ final class Connection implements WireClient.Listener {
 
     private void greet(WireClient opened, Message.Hello hello) {
         state = State.GREETING;
+        askedWallMs = wallMs.getAsLong();
         heartbeat = new Heartbeat(elapsedMs.getAsLong(), withinMs, patienceMs);
         var unused = opened.enqueue(List.of(hello)); // if it fails, the connection is lost and says so
     }
@@ -173,6 +179,7 @@ final class Connection implements WireClient.Listener {
             silent = state == State.LIVE;
             lose("no answer");
         } else if (heartbeat.asks(nowMs)) {
+            askedWallMs = wallMs.getAsLong();
             send(List.of(new Message.Ping(++pingId)));
         }
     }
@@ -207,18 +214,22 @@ final class Connection implements WireClient.Listener {
     }
 
     private void handle(Message message) {
-        long roundTripMs = heartbeat.sinceAskedMs(elapsedMs.getAsLong());
         if (state == State.GREETING) {
             if (message instanceof Message.Welcome welcome) {
                 state = State.LIVE;
-                owner.onLive(welcome, roundTripMs);
+                owner.onLive(welcome, roundTripMs());
             } else if (message instanceof Message.Error error && REFUSALS.contains(error.code())) {
                 refuse(error.code(), error.text());
             }
         } else if (state == State.LIVE && message instanceof Message.Pong pong && pong.id() == pingId) {
             heartbeat.answered();
-            owner.onTime(pong.clockMs(), roundTripMs);
+            owner.onTime(pong.clockMs(), roundTripMs());
         }
+    }
+
+    /** An answer that has lain in the socket while the machine slept would set the client's clock back by that sleep. */
+    private long roundTripMs() {
+        return Math.max(heartbeat.sinceAskedMs(elapsedMs.getAsLong()), wallMs.getAsLong() - askedWallMs);
     }
 
     @Override

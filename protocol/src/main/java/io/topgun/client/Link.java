@@ -78,7 +78,7 @@ final class Link implements Connection.Owner {
     private Connection next() {
         // Once none has answered so soon it may be the link that is slow.
         long withinMs = addresses.hasUntried() && attempt == 0 ? HOP_AFTER_MS : Heartbeat.ANSWER_WITHIN_MS;
-        return new Connection(this, turns, elapsedMs, withinMs, patienceMs);
+        return new Connection(this, turns, elapsedMs, System::currentTimeMillis, withinMs, patienceMs);
     }
 
     void open() {
