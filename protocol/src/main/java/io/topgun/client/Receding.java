@@ -63,7 +63,6 @@ final class Receding {
             // What is so old the server may have removed and forgotten, but for what was counted.
             if (!stays && (before.newestMs() > frontierMs || before instanceof CounterCell)) {
                 keep(replica, key, before, false);
-                replica.setbacks().incrementAndGet();
             }
         };
     }

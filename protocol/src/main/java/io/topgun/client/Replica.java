@@ -251,9 +251,9 @@ final class Replica implements Slice.Observer {
         return Collections.unmodifiableMap(merged);
     }
 
-    /** Counts the changes of slices that the overlay hides, and a walk must not see: each before it is made. */
-    AtomicInteger setbacks() {
-        return setbacks;
+    /** Counts the keys that have left a slice from under the overlay, where a walk must find them: each before it goes. */
+    int setbacks() {
+        return setbacks.get();
     }
 
     /** A map does not show the cells of another kind of map that others have put under its name. */

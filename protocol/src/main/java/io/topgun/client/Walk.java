@@ -14,7 +14,7 @@ final class Walk {
 
     static void over(Replica replica, BiConsumer<String, Cell> action) {
         long nowMs = replica.nowMs();
-        int setbacks = replica.setbacks().get();
+        int setbacks = replica.setbacks();
         // First what lies over: once confirmed, it is found below.
         Map<String, Cell> overlaid = replica.overlaid();
         Map<String, Cell> own = new HashMap<>(overlaid);
@@ -22,8 +22,8 @@ final class Walk {
             List<Map.Entry<String, Cell>> confirmed = new ArrayList<>();
             replica.slice(partition).forEach((key, cell) -> confirmed.add(Map.entry(key, cell)));
             // A key may have left the slice that is in the overlay only since.
-            if (replica.setbacks().get() != setbacks) {
-                setbacks = replica.setbacks().get();
+            if (replica.setbacks() != setbacks) {
+                setbacks = replica.setbacks();
                 addOverlaid(overlaid, partition, own);
             }
             for (Map.Entry<String, Cell> entry : confirmed) {
