@@ -1,4 +1,4 @@
-import { isSecure, socketUrl } from './options.ts';
+import { isSecure, socketUrlOrNone } from './options.ts';
 
 /** Of what a server tells, as many are kept. */
 const TOLD_MAX = 100;
@@ -61,10 +61,9 @@ export class Addresses {
     this.#stays = this.#isProven = false;
     if (stays) return true;
     this.#tried.add(this.#current);
-    const all = this.#all;
-    const untried = all.find((url) => !this.#tried.has(url));
+    const untried = this.#all.find((url) => !this.#tried.has(url));
     if (!untried) this.#tried.clear();
-    this.#current = untried ?? (all[0] as string);
+    this.#current = untried ?? (this.#own[0] as string);
     return !!untried;
   }
 
@@ -81,13 +80,5 @@ export class Addresses {
 
   get #all(): readonly string[] {
     return [...this.#own, ...this.#told];
-  }
-}
-
-function socketUrlOrNone(text: string): string[] {
-  try {
-    return [socketUrl(text)];
-  } catch {
-    return [];
   }
 }

@@ -193,8 +193,11 @@ export class TopGunClient implements Client {
   }
 
   getMap<T>(map: string, { where }: MapOptions<T> = {}): LiveMap<T> {
-    const name = where === undefined ? map : selectionName(map, where);
-    return this.#maps.open(name, 'map', liveMap<T>);
+    return this.#maps.open(
+      where === undefined ? map : selectionName(map, where),
+      'map',
+      liveMap<T>,
+    );
   }
 
   getORMap<T>(name: string): LiveOrMap<T> {

@@ -71,8 +71,10 @@ export class Link {
   #isHurried = false;
   /** Since one has taken it. */
   #refusedBy: string | undefined;
-  /** Of the last node that has proved good or was passed over; not of one that greets and sends on. */
+  /** Of the last node that has proved good; not of one that greets and sends on. */
   #welcome: Welcome | undefined;
+  /** Whether one was passed over since. */
+  #hasPassedOver = false;
   /** Runs out when an answer is late, a ping is due, or the back-off is over. */
   #timer: ReturnType<typeof setTimeout> | undefined;
   #stableTimer: ReturnType<typeof setTimeout> | undefined;
@@ -114,7 +116,7 @@ export class Link {
   #hurry(): void {
     if (this.#state !== 'live' || this.#isHurried) return;
     this.#isHurried = true;
-    this.#pingIn(this.#sinceAskedMs < PING_AFTER_MS ? HURRIED_PING_AFTER_MS : 0);
+    this.#pingIn(HURRIED_PING_AFTER_MS);
   }
 
   readonly #effects: Readonly<Record<Effect, () => unknown>> = {
@@ -129,8 +131,8 @@ export class Link {
   };
 
   /** No address counts as tried any more, and the back-off is at its least. */
-  #beginAnew(welcome: Welcome): void {
-    this.#welcome = welcome;
+  #beginAnew(hasPassedOver: boolean): void {
+    this.#hasPassedOver = hasPassedOver;
     this.#attempt = 0;
     this.#addresses.settle();
   }
@@ -145,7 +147,7 @@ export class Link {
 
   /** Once none has answered so soon it may be the link that is slow. */
   get #connectWithinMs(): number {
-    return this.#addresses.hasUntried && this.#attempt === 0 ? HOP_AFTER_MS : ANSWER_WITHIN_MS;
+    return this.#addresses.hasUntried && !this.#attempt ? HOP_AFTER_MS : ANSWER_WITHIN_MS;
   }
 
   #openSocket(): void {
@@ -177,8 +179,8 @@ export class Link {
     socket.addEventListener(
       'error',
       ifCurrent(({ message }) => {
-        const isNews = message && this.#attempt === 0;
-        if (isNews) warn(`no connection to ${this.#addresses.current}: ${message}`);
+        if (message && !this.#attempt)
+          warn(`no connection to ${this.#addresses.current}: ${message}`);
         // Node 22 has no close follow where a socket was never open.
         if (this.#state === 'connecting') this.dispatch('lost');
       }),
@@ -221,11 +223,12 @@ export class Link {
     const refusal = REFUSALS[code];
     if (code === GOING_AWAY) this.#addresses.stay();
     if (code === MESSAGE_TOO_BIG) {
-      const text = reason || 'too large for the server';
-      this.#listener.onError(new TopGunError('VALUE_TOO_LARGE', text));
+      this.#listener.onError(
+        new TopGunError('VALUE_TOO_LARGE', reason || 'too large for the server'),
+      );
     }
-    if (!refusal) this.dispatch('lost');
-    else this.#refused(refusal, reason);
+    if (refusal) this.#refused(refusal, reason);
+    else this.dispatch('lost');
   }
 
   /** None if it cannot be read. */
@@ -242,12 +245,9 @@ export class Link {
   }
 
   #receive(frame: Uint8Array | undefined): void {
-    if (!frame) {
-      this.dispatch('lost');
-      return;
-    }
     try {
-      this.#handle(decodeFrame(frame, KEPT_LIMITS));
+      if (frame) this.#handle(decodeFrame(frame, KEPT_LIMITS));
+      else this.dispatch('lost');
     } catch (error) {
       // Whatever it was, a part of the frame may be merged: only a new subscription brings the rest.
       if (error instanceof TopGunError) this.#listener.onError(error);
@@ -286,10 +286,13 @@ export class Link {
     const roundTripMs = this.#sinceAskedMs;
     this.#refusedBy = undefined;
     const isStepDown = this.#isStepDown(welcome);
-    if (isStepDown) this.#beginAnew(welcome);
+    if (isStepDown && !this.#hasPassedOver) this.#beginAnew(true);
     this.dispatch(isStepDown ? 'lost' : 'welcome');
     if (this.#state !== 'live') return;
-    this.#stableTimer = setTimeout(() => this.#beginAnew(welcome), STABLE_AFTER_MS);
+    this.#stableTimer = setTimeout(() => {
+      this.#welcome = welcome;
+      this.#beginAnew(false);
+    }, STABLE_AFTER_MS);
     this.#listener.onLive(welcome, roundTripMs);
   }
 
@@ -299,7 +302,8 @@ export class Link {
     return (
       welcome.nodeId !== nodeId &&
       welcome.highestLevel < highestLevel &&
-      this.#addresses.hasTwoOthers
+      this.#addresses.hasTwoOthers &&
+      !(this.#hasPassedOver && this.#attempt)
     );
   }
 
@@ -353,12 +357,13 @@ export class Link {
 
   #heard(): void {
     this.#isHurried = false;
-    // In steady traffic, too: only an answer tells the time, and ends the long patience.
-    this.#pingIn(this.#sinceAskedMs < PING_AFTER_MS ? PING_AFTER_MS : 0);
+    this.#pingIn(PING_AFTER_MS);
   }
 
-  #pingIn(ms: number): void {
+  #pingIn(quietMs: number): void {
     clearTimeout(this.#timer);
+    // In steady traffic, too: only an answer tells the time, and ends the long patience.
+    const ms = this.#sinceAskedMs < PING_AFTER_MS ? quietMs : 0;
     this.#timer = setTimeout(() => {
       this.#isHurried = true;
       this.#askedAt = this.#settings.now();

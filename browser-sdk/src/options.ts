@@ -9,20 +9,23 @@ export function socketUrls(options: ClientOptions): readonly string[] {
 
 /** As a WebSocket URL. Throws `INVALID_OPTION`. */
 export function socketUrl(text: string): string {
-  let url: URL;
+  const [url] = socketUrlOrNone(text);
+  if (!url) throw invalidOption(`${text} is not a node's URL`);
+  return url;
+}
+
+/** The same without an error. */
+export function socketUrlOrNone(text: string): string[] {
   try {
-    url = new URL(text);
+    const url = new URL(text);
+    url.protocol = url.protocol.replace('http', 'ws');
+    // A WebSocket refuses a URL with one.
+    url.hash = '';
+    if (url.pathname === '/') url.pathname = '/sync';
+    return url.protocol === 'ws:' || url.protocol === 'wss:' ? [url.href] : [];
   } catch {
-    throw invalidOption(`${text} is not a node's URL`);
+    return [];
   }
-  url.protocol = url.protocol.replace('http', 'ws');
-  if (url.protocol !== 'ws:' && url.protocol !== 'wss:') {
-    throw invalidOption(`${text} is not a node's URL`);
-  }
-  // A WebSocket refuses a URL with one.
-  url.hash = '';
-  if (url.pathname === '/') url.pathname = '/sync';
-  return url.href;
 }
 
 /** Whether a WebSocket URL is one of TLS. */
@@ -42,9 +45,9 @@ export const LEVELS: readonly AckLevel[] = ['applied', 'persisted', 'replicated'
 /** The level that the application wants, if it says so. Throws `INVALID_OPTION`. */
 export function ackLevel({ ack }: ClientOptions): Level | undefined {
   if (ack === undefined) return undefined;
-  const index = LEVELS.indexOf(ack);
-  if (index < 0) throw invalidOption(`ack: ${ack} is not a level`);
-  return (index + 1) as Level;
+  const level = LEVELS.indexOf(ack) + 1;
+  if (!level) throw invalidOption(`ack: ${ack} is not a level`);
+  return level as Level;
 }
 
 /** A writer id that nobody has had: 62 random bits. */

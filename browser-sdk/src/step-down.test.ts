@@ -27,10 +27,16 @@ afterEach(async () => {
 async function move(
   client: TopGunClient,
   urls = [majority.url, GONE],
+  isAway = false,
 ): Promise<(string | undefined)[]> {
   const { connection } = await live(client);
   alone.send({ type: 'NODES', urls }, { type: 'PING', id: 1 });
   await until('it has read that', () => alone.of('PONG').length === 1);
+  if (isAway)
+    alone.script = () => {
+      alone.drop();
+      return [];
+    };
   alone.drop();
   await until('it has moved', () => connection.nodeId === majority.name);
   await vi.advanceTimersByTimeAsync(STABLE_AFTER_MS);
@@ -53,6 +59,18 @@ describe('another node that reaches less than the last one', () => {
     }
     expect(nodes).toEqual([majority.name, majority.name]);
     expect([alone.of('HELLO').length, alone.of('SUBSCRIBE').length]).toEqual([3, 1]);
+  });
+
+  it('is passed over by its other address, too', async () => {
+    const nodes = await move(
+      connect({ urls: [alone.url, `${alone.url}?again`] }),
+      [majority.url, GONE],
+      true,
+    );
+    alone.script = () => null;
+    majority.drop();
+    await until('it is live again', () => nodes.length > 0);
+    expect(nodes).toEqual([majority.name]);
   });
 
   it('is stayed at the second time', async () => {
