@@ -78,7 +78,7 @@ public final class Backups {
             return new Backup.Refused("a backup is being made");
         }
         try {
-            Files.createDirectories(dir);
+            WholeFile.makeDirectory(dir);
             remove(unfinished); // of one that was interrupted
             Optional<String> whyNot = whyNot();
             return whyNot.isPresent() ? new Backup.Refused(whyNot.get()) : copy();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.ConfigFactory;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
+import io.topgun.node.files.FileEvents;
 import io.topgun.node.settings.NodeSettings;
 import io.topgun.persistence.rocksdb.RocksPersistence;
 import java.io.File;
@@ -76,6 +77,18 @@ class BackupsTest {
         assertEquals("2023-11-14T22-13-21.000Z", make().getFileName().toString());
         stepMs = -Duration.ofDays(1).toMillis();
         assertEquals("2023-11-14T22-13-22.000Z", make().getFileName().toString());
+    }
+
+    /** RocksDB sees to its own files. */
+    @Test
+    void shouldHaveTheDiskKnowAllOfOneBeforeItIsMade() throws IOException {
+        List<String> synced = FileEvents.synced(dir, this::make).stream()
+                .map(path -> dir.relativize(path).toString())
+                .filter(path -> !path.startsWith("store"))
+                .toList();
+
+        String half = "backups/unfinished";
+        assertEquals(List.of("", half + "/store/restored", half + "/store", half, "backups"), synced);
     }
 
     @Test

@@ -9,20 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.node.files.FileEvents;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -227,7 +224,7 @@ class RaftSegmentsTest extends RaftServers {
         await().atMost(PATIENCE).until(() -> log.getFlushIndex() >= unheardFrom && !leads(former));
         acquire("b", "bob");
 
-        List<Path> synced = filesWhile("jdk.FileForce", store, () -> {
+        List<Path> synced = FileEvents.synced(disk(store), () -> {
             deaf.clear();
             await().atMost(PATIENCE).until(() -> log.getLastCommittedIndex() >= unheardFrom);
         });
@@ -246,7 +243,7 @@ class RaftSegmentsTest extends RaftServers {
         runAlone();
         Files.createDirectory(file(1, "sm/backup"));
 
-        List<Path> synced = filesWhile("jdk.FileForce", 1, () -> assertDoesNotThrow(() -> start(1)));
+        List<Path> synced = FileEvents.synced(disk(1), () -> assertDoesNotThrow(() -> start(1)));
 
         assertTrue(synced.subList(0, synced.indexOf(file(1, "current"))).contains(snapshot()), synced::toString);
     }
@@ -256,7 +253,7 @@ class RaftSegmentsTest extends RaftServers {
     void shouldWriteWhatItFindsAgain() throws Exception {
         runAlone();
 
-        List<Path> written = filesWhile("jdk.FileWrite", 1, () -> assertDoesNotThrow(() -> start(1)));
+        List<Path> written = FileEvents.written(disk(1), () -> assertDoesNotThrow(() -> start(1)));
 
         List<Path> found = List.of(file(1, "current/log_inprogress_0"), snapshot(), Path.of(snapshot() + ".md5"));
         assertTrue(written.containsAll(found), written::toString);
@@ -264,20 +261,5 @@ class RaftSegmentsTest extends RaftServers {
 
     private Path snapshot() {
         return server(1).machine().getLatestSnapshot().getFiles().getFirst().getPath();
-    }
-
-    /** Those of an event of the flight recorder, in their order. */
-    private List<Path> filesWhile(String event, long store, Runnable meanwhile) throws IOException {
-        Path events = disk(store).resolve("files.jfr");
-        try (Recording recording = new Recording()) {
-            recording.enable(event).withoutThreshold().with("throttle", "off");
-            recording.start();
-            meanwhile.run();
-            recording.dump(events);
-        }
-        return RecordingFile.readAllEvents(events).stream()
-                .sorted(Comparator.comparing(RecordedEvent::getStartTime))
-                .map(one -> Path.of(String.valueOf(one.getString("path"))))
-                .toList();
     }
 }
