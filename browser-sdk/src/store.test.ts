@@ -30,4 +30,29 @@ describe('the IndexedDB store on an imitation', () => {
     await expect(store.append([op])).rejects.toThrow('the transaction aborted');
     await store.close();
   });
+
+  it('has kept nothing, and settles nothing, where the browser gives up behind all answers', async () => {
+    const store = new IndexedDbStore('late');
+    await store.open();
+    const op = { writer: 'w', id: 1, map: 'm', key: 'k', cell: new Uint8Array(1), at: 1 };
+    const { put } = IDBObjectStore.prototype;
+    const failNext = (): unknown =>
+      vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementationOnce(function (
+        this: IDBObjectStore,
+        ...args
+      ) {
+        const request = put.apply(this, args);
+        request.addEventListener('success', () => queueMicrotask(() => this.transaction.abort()));
+        return request;
+      });
+    failNext();
+    vi.spyOn(IDBTransaction.prototype, 'commit').mockReturnValueOnce();
+    await expect(store.append([op])).rejects.toThrow();
+
+    await store.append([op]);
+    failNext();
+    await expect(store.commit({ slices: [], settled: [op], clockMs: 5 })).rejects.toThrow();
+    expect(await store.readOps('w')).toHaveLength(1);
+    await store.close();
+  });
 });

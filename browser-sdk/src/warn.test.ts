@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { connect, live } from '../test/support/clients.ts';
+import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import { MemoryStore } from './memory-store.ts';
 
@@ -42,6 +42,9 @@ it('the console tells of writes that wait for a level, which is no error', async
   const client = await live(connect({ ack: 'replicated' }));
   expect(said).toEqual([expect.stringMatching('writes wait: the server reaches persisted only')]);
   expect(client.connection.error).toBeUndefined();
+  client.getMap('m').set('k', 1);
+  await until('it is sent', () => peer.operations.length > 0);
+  expect(peer.of('OPS')[0]?.level).toBe(3);
 });
 
 it('the console tells once that writes are not kept if nobody listens', async () => {

@@ -36,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Connections, WebSocket frames and HTTP requests that nobody should make: each gets its close code or status. */
 @Timeout(60)
 class BadFramesIT {
+    private static final String BY_ANOTHER_NAME = "Origin: http://grid.example\r\nX-Forwarded-Host: grid.example\r\n";
+
     @RegisterExtension
     static final BesiegedNode NODE = new BesiegedNode();
 
@@ -123,9 +125,11 @@ class BadFramesIT {
                     assertClosed(4401, ErrorCode.UNAUTHENTICATED, peer);
                 }
             }
-            try (RawPeer peer = new RawPeer(guarded.port())) {
-                peer.send(Message.Hello.of(WRITER, Optional.of("another-right-one"), 0, "test"));
-                peer.expect(Message.Welcome.class);
+            for (String token : List.of("the-right-token", "another-right-one")) {
+                try (RawPeer peer = new RawPeer(guarded.port(), BY_ANOTHER_NAME)) { // as behind a balancer
+                    peer.send(Message.Hello.of(WRITER, Optional.of(token), 0, "test"));
+                    peer.expect(Message.Welcome.class);
+                }
             }
         }
     }
@@ -200,10 +204,11 @@ class BadFramesIT {
         assertEquals(426, NODE.get("/sync").statusCode());
     }
 
-    @Test
-    void shouldRefuseAForeignPage() throws Exception {
-        IOException refused = assertThrows(
-                IOException.class, () -> new RawPeer(NODE.port(), "Origin: https://evil.example\r\n").close());
+    /** The second has come by DNS rebinding, as this node asks for no token. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Origin: https://evil.example\r\n", BY_ANOTHER_NAME})
+    void shouldRefuseAForeignPage(String headers) throws Exception {
+        IOException refused = assertThrows(IOException.class, () -> new RawPeer(NODE.port(), headers).close());
         assertTrue(String.valueOf(refused.getMessage()).startsWith("HTTP/1.1 403"), refused.getMessage());
         new RawPeer(NODE.port(), "Origin: http://127.0.0.1:" + NODE.port() + "\r\n").close();
     }

@@ -14,6 +14,7 @@ import io.topgun.node.cluster.Membership;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.Readiness;
+import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
 import io.topgun.node.cluster.Roster;
 import io.topgun.node.locks.Locks;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** The last words of a node without replicas, beside another that never hears that it leaves. */
+/** The last words of a node that runs no replicas, beside another that never hears that it leaves. */
 class LeavingTest {
     private static final String SETTINGS = """
             pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
@@ -48,6 +49,7 @@ class LeavingTest {
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(Leaving.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private Replicas own = Replicas.NONE;
 
     private static NodeInfo node(NodeId id) {
         return new NodeInfo(id, id.uid(), 1, "", true, false, Replicas.NONE);
@@ -78,6 +80,14 @@ class LeavingTest {
     @Test
     void shouldSayThatItsDiskIsNeededWhenItIsDownedWhileItsClientsGo() throws Exception {
         assertEquals(List.of(KEEP_THE_DISK), lastWords("", LeavingTest::down));
+    }
+
+    @Test
+    void shouldSayThatItsDiskIsNeededForWhatItHasNotHandedOver() throws Exception {
+        own = Replicas.NONE.with(7, ReplicaState.STORED);
+        assertEquals(
+                List.of("[WARN] This node has not handed over 1 partitions: keep its disk, and start it again"),
+                lastWords("", system -> {}));
     }
 
     private static void down(ActorSystem<?> system) {
@@ -119,7 +129,7 @@ class LeavingTest {
 
     private Leaving leaving(ActorSystem<Object> system) {
         Membership membership = new Membership(system);
-        NodeInfo self = node(membership.self());
+        NodeInfo self = node(membership.self()).with(own);
         ClusterView view = new ClusterView(self.id(), List.of(self, node(new NodeId("pekko://other", 2))));
         Readiness readiness = new Readiness(new GivenDirectory(() -> view), 3, () -> Awaited.NOBODY);
         // It says nothing before it has seen that the other stays, which takes longer than this shutdown waits.

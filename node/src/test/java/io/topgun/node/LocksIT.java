@@ -65,6 +65,17 @@ class LocksIT {
 
     @Test
     @Tag("slow")
+    void shouldGiveALeaseAsLongAsAskedForAndAFenceOfItsClock() throws Exception {
+        long beforeMs = System.currentTimeMillis();
+        try (NodeProcess node = NodeProcess.start(dir, "")) {
+            String held = put(node, "a?owner=ada&leaseMs=1000").body();
+            assertTrue(Long.parseLong(held.replaceAll("\\D", "")) >= beforeMs, held);
+            assertEquals(200, put(node, "a?owner=bob&waitMs=10000").statusCode(), "sooner than the usual 15 s");
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void shouldKnowAfterItWasKilledWhoHasALock() throws Exception {
         String held;
         try (NodeProcess node = NodeProcess.start(dir, "")) {

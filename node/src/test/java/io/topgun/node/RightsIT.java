@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -126,6 +127,15 @@ class RightsIT {
             assertEquals(ErrorCode.FORBIDDEN, whyNot(taken.set("1", "his")));
             assertEquals(Optional.empty(), taken.get("1"));
             assertEquals(Optional.of("mine"), adas.get("1"));
+
+            try (RawPeer peer = new RawPeer(node.port())) {
+                peer.send(Message.Hello.of("0000000000000001", Optional.of(issuer.token("bob", end)), 0, "test"));
+                peer.expect(Message.Welcome.class);
+                peer.expect(Message.Store.class);
+                peer.send(new Message.Subscribe(1, List.of("notes:bob", "notes:ada", "news"), Map.of()));
+                assertEquals(
+                        ErrorCode.FORBIDDEN, peer.expect(Message.Error.class).code(), "nor among his own");
+            }
         }
     }
 
@@ -138,15 +148,28 @@ class RightsIT {
             }) {
                 assertEquals(4401, closeCode(node, wrong), wrong);
             }
-            HttpRequest status = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/status"))
-                    .header("Authorization", "Bearer " + good)
-                    .build();
-            try (HttpClient http = HttpClient.newHttpClient()) {
-                assertEquals(
-                        401,
-                        http.send(status, HttpResponse.BodyHandlers.discarding())
-                                .statusCode());
+            String entry = "POST /entry?map=notes:ada&key=1";
+            for (String request :
+                    List.of("GET /status", "GET /metrics", "POST /backup", entry, "PUT /locks/a?owner=b")) {
+                assertEquals(401, status(request(node, request)), request);
+                assertEquals(401, status(request(node, request).header("Authorization", "Bearer " + good)), request);
             }
+            HttpRequest.Builder ofOperator = request(node, entry).header("Authorization", "Bearer " + OPERATOR);
+            assertEquals(403, status(ofOperator.header("Origin", "http://127.0.0.1:" + node.port())));
+        }
+    }
+
+    /** @param line a method and a resource */
+    private static HttpRequest.Builder request(NodeProcess node, String line) {
+        String[] parts = line.split(" ", 2);
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + parts[1]))
+                .method(parts[0], HttpRequest.BodyPublishers.noBody());
+    }
+
+    private static int status(HttpRequest.Builder request) throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
         }
     }
 

@@ -122,8 +122,9 @@ class ClosingTest {
             serve(peer, true);
             TopGunClient client = TopGunClient.connect(
                     ClientSettings.of("http://127.0.0.1:" + peer.port()).withAck(Level.REPLICATED));
-            var unused = client.getMap("m", Integer.class).set("a", 1);
+            CompletableFuture<Level> write = client.getMap("m", Integer.class).set("a", 1);
             assertTimeout(SOON, client::close);
+            assertLost(write);
         }
     }
 

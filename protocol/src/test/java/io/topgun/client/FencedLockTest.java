@@ -37,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks over HTTP, with a short lease where one has to be renewed or to end. */
 @Timeout(60)
@@ -164,6 +166,17 @@ class FencedLockTest {
         assertTrue(hold.isHeld());
         hold.close();
         assertFalse(nodes.isHeld(NAME));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldBeOverNoLaterThanAtTheNodeWhenItsAnswerWasLate(boolean isRenewed) throws Exception {
+        second.refuse(503);
+        first.answerLast(isRenewed ? 0 : 300);
+        Hold hold = acquire(lock);
+        first.answerLast(300);
+        await().pollInterval(Duration.ofMillis(10)).atMost(LONG).until(() -> !nodes.isHeld(NAME));
+        assertFalse(hold.isHeld());
     }
 
     /** The machines of the others are gone, and their addresses silent. */

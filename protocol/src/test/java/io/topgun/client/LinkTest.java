@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.topgun.crdt.Partitions;
 import io.topgun.protocol.Addresses;
 import io.topgun.protocol.ErrorCode;
+import io.topgun.protocol.FramePeer;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Limits;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.ProtocolException;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Random;
@@ -110,6 +112,19 @@ class LinkTest {
         assertWaiting(write);
         link.onRefused(refusal);
         assertRefused(write);
+    }
+
+    @Test
+    void shouldSendAgainWhatWasUnderWayWhenItIsMoved() throws IOException {
+        goLive();
+        var unused = map.set("a", 1);
+        assertTrue(client.write(Sender::nextFrame).isPresent());
+        try (FramePeer mute = new FramePeer()) {
+            link.move(link.nodes().getFirst(), URI.create("ws://127.0.0.1:" + mute.port() + "/sync"));
+            goLive();
+            assertTrue(client.write(Sender::nextFrame).isPresent());
+            link.close();
+        }
     }
 
     /** Has the node that the link is at greet it; a goes on alone. Gives where the link is then, and whether it is live. */

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The locks of a cluster behind the HTTP interface of its nodes, which all know the same at once. */
 final class LockNodes implements AutoCloseable {
@@ -48,6 +49,7 @@ final class LockNodes implements AutoCloseable {
 
         private final HttpServer http;
         private final AtomicInteger fault = new AtomicInteger();
+        private final AtomicLong lateMs = new AtomicLong();
         private final Set<InetSocketAddress> callers = ConcurrentHashMap.newKeySet();
         private final Set<InetSocketAddress> forgotten = ConcurrentHashMap.newKeySet();
 
@@ -65,6 +67,11 @@ final class LockNodes implements AutoCloseable {
         /** Answers everything with this status from now on. */
         void refuse(int status) {
             fault.set(status);
+        }
+
+        /** Does the next request at once and answers it so much later; all behind it are refused. */
+        void answerLast(long afterMs) {
+            lateMs.set(afterMs);
         }
 
         /** Takes requests, and says nothing. */
@@ -107,6 +114,11 @@ final class LockNodes implements AutoCloseable {
                     closing.await();
                 }
                 Answer answer = status > 0 ? new Answer(status, "out of order") : answer(exchange, uri);
+                long afterMs = lateMs.getAndSet(0);
+                if (afterMs > 0) {
+                    refuse(503);
+                    Thread.sleep(afterMs);
+                }
                 byte[] body = answer.body.getBytes(UTF_8);
                 exchange.sendResponseHeaders(answer.status, body.length == 0 ? -1 : body.length);
                 exchange.getResponseBody().write(body);

@@ -18,15 +18,26 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.typesafe.config.ConfigFactory;
+import io.topgun.crdt.Cell;
+import io.topgun.crdt.Life;
+import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
 import io.topgun.node.settings.SettingsException;
+import io.topgun.protocol.Level;
+import io.topgun.protocol.Message;
+import io.topgun.protocol.Op;
+import io.topgun.protocol.Rejection;
+import io.topgun.protocol.Selection;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +58,9 @@ class SignedTokensTest {
             "topgun",
             List.of(
                     Rule.of(ConfigFactory.parseString("maps = \"notes:{sub}:*\", may = write")),
-                    Rule.of(ConfigFactory.parseString("maps = news, may = read"))));
+                    Rule.of(ConfigFactory.parseString("maps = news, may = read")),
+                    Rule.of(ConfigFactory.parseString("maps = bills, may = read, where { owner = \"{sub}\" }")),
+                    Rule.of(ConfigFactory.parseString("maps = tasks, may = write, where { owner = \"{sub}\" }"))));
     private Issuer issuer;
 
     SignedTokensTest() throws Exception {
@@ -106,6 +119,45 @@ class SignedTokensTest {
                 issuer.sign(claims().expirationTime(Date.from(Instant.now().minus(Duration.ofMinutes(5))))));
         assertRefused(issuer.sign(claims().expirationTime(null)));
         assertRefused(issuer.sign(claims().notBeforeTime(Date.from(soon))));
+    }
+
+    @Test
+    void shouldWantTheIssuerAndTheAudienceOfItsSettings(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(directory.resolve("keys.json"), issuer.keys().toString());
+        Map<String, Object> settings = Map.of(
+                "keys",
+                file.toString(),
+                "issuer",
+                Issuer.NAME,
+                "audience",
+                "topgun",
+                "rules",
+                List.of(Map.of("maps", "news", "may", "read")));
+        SignedTokens set = SignedTokens.of(ConfigFactory.parseMap(settings)).orElseThrow();
+        assertInstanceOf(Access.Entry.Granted.class, set.judge(issuer.sign(claims())));
+        assertInstanceOf(Access.Entry.Refused.class, set.judge(issuer.sign(claims().issuer("https://example.org"))));
+        assertInstanceOf(Access.Entry.Refused.class, set.judge(issuer.sign(claims().audience("another"))));
+    }
+
+    @Test
+    void shouldJudgeEachOperationOfAFrameByItsOwnMap() throws Exception {
+        Rights rights = assertInstanceOf(Access.Entry.Granted.class, tokens.judge(issuer.sign(claims())))
+                .rights();
+        Cell cell = ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.FOREVER);
+        List<Op> ops = new ArrayList<>();
+        for (String map : List.of("notes:ada:1", "news", "bills", "tasks", "notes:bob:1")) {
+            ops.add(new Op(ops.size(), map, "k", cell));
+        }
+
+        Message.Ops judged = rights.judge(new Message.Ops(Level.PERSISTED, ops, List.of()));
+
+        assertEquals(List.of(ops.get(0), ops.get(3)), judged.ops());
+        assertEquals(
+                List.of(1L, 2L, 4L),
+                judged.rejections().stream().map(Rejection::opId).toList());
+        assertEquals(List.of(Selection.of("tasks?{\"owner\":\"ada\"}").orElseThrow()), rights.limits(judged));
+        assertTrue(rights.mayRead("bills?{\"owner\":\"ada\"}"));
     }
 
     /** RFC 9068, and RFC 8725, 3.11: the same keys sign what is no permission to come in. */

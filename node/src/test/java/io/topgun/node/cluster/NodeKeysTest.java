@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,16 @@ class NodeKeysTest {
     void shouldRefuseWhenACertificateWithItsNameIsOfAnotherAuthority() throws Exception {
         Certificates.write(dir);
         assertRefused("PKIX");
+    }
+
+    @Test
+    void shouldRefuseWhoCallsWithoutACertificate() throws Exception {
+        SSLContext context = SSLContext.getInstance("TLSv1.3");
+        context.init(null, new TrustManager[] {new NodeTrust(TlsFiles.read(ours))}, null);
+        SSLEngine calling = context.createSSLEngine();
+        calling.setUseClientMode(true);
+        SSLEngine own = new NodeKeys(ours).createServerSSLEngine("", 1);
+        assertSays("certificate chain", assertThrows(SSLException.class, () -> shakeHands(calling, own)));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -91,6 +92,36 @@ class HubWishesTest {
         Hubs.Listener second = comes(SELECTION);
         tick();
         assertEquals(List.of(), second.seqs());
+    }
+
+    /** No bundle would be missing if its replicas told nothing of it, so nobody would compare. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHaveTheOtherNodeLookOutForASelection(boolean isAllToldAgain) {
+        comes(notesOf(10));
+        hubs.losing = isAllToldAgain;
+        comes(SELECTION);
+        hubs.losing = false;
+        if (isAllToldAgain) {
+            b.restart();
+            wishesIn(10, Delay.NONE);
+        }
+        b.run(new Hub.Tick());
+        List<String> names = new ArrayList<>();
+        b.selections.retain(names::add);
+        assertEquals(List.of(SELECTION), names);
+    }
+
+    @Test
+    void shouldReadAPartitionThereAgainOnlyOnceThatIsPromisedAnew() {
+        b.hold(4);
+        Hubs.Listener listener = comes("m");
+        hubs.losing = true;
+        a.hold(3);
+        hubs.settle();
+        a.letGo(3);
+        hubs.settle();
+        assertEquals(Optional.empty(), listener.sources.of(3));
     }
 
     @Test

@@ -122,6 +122,7 @@ final class Hubs {
     final class Host implements Directory, Here, Peers {
         final NodeId id;
         final InHand inHand = new InHand();
+        final Selections selections = new Selections();
         SourceBoard board = new SourceBoard();
         NodeClock clock;
         private final long storeId;
@@ -161,7 +162,7 @@ final class Hubs {
                     this,
                     this,
                     inHand,
-                    new Selections(),
+                    selections,
                     this,
                     node -> java.util.Objects.requireNonNull(hosts.get(node))
                             .kit()

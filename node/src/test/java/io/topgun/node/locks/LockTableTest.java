@@ -18,10 +18,15 @@ class LockTableTest {
     private static final long START_MS = 1_000_000;
     private static final long WALL_MS = 1_700_000_000_000L;
 
-    private LockTable table = new LockTable();
+    private final LockTable table = new LockTable();
+    /** That of a voter who began with a snapshot. */
+    private LockTable copy = new LockTable();
 
     private LockAnswer apply(LockRequest request, long atMs) {
-        return table.apply(new LockEntry(request, atMs, WALL_MS));
+        LockEntry entry = new LockEntry(request, atMs, WALL_MS);
+        LockAnswer answer = table.apply(entry);
+        assertEquals(answer, copy.apply(entry));
+        return answer;
     }
 
     private LockAnswer acquire(String owner, long atMs) {
@@ -200,13 +205,13 @@ class LockTableTest {
                     }
                 }
             }
-            if (i % 1_000 == 0) {
-                table = copy(table);
+            if (i % 100 == 0) {
+                copy = copyOf(table);
             }
         }
     }
 
-    private static LockTable copy(LockTable table) {
+    private static LockTable copyOf(LockTable table) {
         CborWriter out = new CborWriter();
         table.write(out);
         return LockTable.read(new CborReader(out.toByteArray()));

@@ -33,10 +33,12 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.Persistence;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica on the real store whose journal fails once while it hands over; the test is its cluster. */
+/** A replica on the real store whose journal fails once, as while it hands over; the test is its cluster. */
 class FailedHandOverTest implements Directory, Peers {
     private static final int P = 7;
     private static final String PLUGIN = "faulty-journal";
@@ -50,6 +52,8 @@ class FailedHandOverTest implements Directory, Peers {
     private final CompletableFuture<Submission> late = new CompletableFuture<>();
     private volatile List<NodeInfo> nodes = List.of(A);
     private volatile boolean isArmed;
+    private ActorTestKit kit;
+    private ActorRef<PartitionReplica.Command> replica;
 
     private static NodeInfo node(String name, long store, Replicas has) {
         return new NodeInfo(new NodeId(name, 1), store, 1, "", true, false, has);
@@ -83,8 +87,8 @@ class FailedHandOverTest implements Directory, Peers {
         replicas.reachable(P).orElseThrow().inbox().submit(new Apply(ops, Long.MAX_VALUE, submission));
     }
 
-    @Test
-    void shouldTakeNoWriteWhenItRestartsAsNoHeirWouldGetIt(@TempDir Path dir) throws Exception {
+    @BeforeEach
+    void start(@TempDir Path dir) {
         NodeSettings settings = NodeSettings.load(Optional.empty(), Map.of("topgun.data-dir", dir.toString()));
         Config faulty = ConfigFactory.parseMap(Map.of(
                 "pekko.actor.provider",
@@ -95,54 +99,85 @@ class FailedHandOverTest implements Directory, Peers {
                 PLUGIN,
                 PLUGIN + ".class",
                 FaultyJournal.class.getName()));
-        ActorTestKit kit = ActorTestKit.create("test", faulty.withFallback(settings.config()));
-        try {
-            NodeClock clock = new NodeClock(
-                    new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(60)), () -> 1_000_000, () -> 0);
-            ActorRef<PartitionReplica.Command> replica = kit.spawn(PartitionReplica.create(
-                    P,
-                    ReplicaSettings.of(
-                            settings.section("replica"), settings.cluster().recoveryTimeout(), settings.limits()),
-                    new ReplicaPorts(
-                            clock,
-                            Histories.SIP,
-                            replicas,
-                            Optional::empty,
-                            Incarnations.UNKNOWN,
-                            this,
-                            this,
-                            Level.PERSISTED,
-                            new InHand(),
-                            new Selections(),
-                            change -> {})));
-            await().atMost(WAIT).until(() -> replicas.readable(P).isPresent());
-            CompletableFuture<Submission> first = new CompletableFuture<>();
-            write("first", first);
-            first.get(20, TimeUnit.SECONDS);
+        kit = ActorTestKit.create("test", faulty.withFallback(settings.config()));
+        NodeClock clock = new NodeClock(
+                new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(60)), () -> 1_000_000, () -> 0);
+        replica = kit.spawn(PartitionReplica.create(
+                P,
+                ReplicaSettings.of(
+                        settings.section("replica"), settings.cluster().recoveryTimeout(), settings.limits()),
+                new ReplicaPorts(
+                        clock,
+                        Histories.SIP,
+                        replicas,
+                        Optional::empty,
+                        Incarnations.UNKNOWN,
+                        this,
+                        this,
+                        Level.PERSISTED,
+                        new InHand(),
+                        new Selections(),
+                        change -> {})));
+        await().atMost(WAIT).until(() -> replicas.readable(P).isPresent());
+    }
 
-            nodes = List.of(A, B, C);
-            replica.tell(new Replication.SiblingsChanged(view()));
-            replica.tell(new PartitionReplica.Stop());
-            replica.tell(new Replication.Compared(B.id(), 1)); // C is still comparing
-            await().atMost(WAIT).until(() -> told.stream().anyMatch(Replication.Compare.class::isInstance));
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
 
-            isArmed = true;
-            Persistence.get(kit.system())
-                    .journalFor(PLUGIN, ConfigFactory.empty())
-                    .tell(FaultyJournal.Fault.REFUSED, Adapter.toClassic(replica));
-            byte[] block = BlockCodec.toBytes(List.of(new Entry("m", "of-b", Histories.value(999_000, 2))));
-            LogPosition next = new LogPosition(2, 1, Cursor.at(1), true);
-            replica.tell(new Replication.Shipment(
-                    B.id(), LogPosition.START, true, next, false, List.of(block), 0, ReplicaState.LIVE));
+    /** Has B ship its first change, which the journal refuses. */
+    private void shipInVain() {
+        Persistence.get(kit.system())
+                .journalFor(PLUGIN, ConfigFactory.empty())
+                .tell(FaultyJournal.Fault.REFUSED, Adapter.toClassic(replica));
+        byte[] block = BlockCodec.toBytes(List.of(new Entry("m", "of-b", Histories.value(999_000, 2))));
+        LogPosition next = new LogPosition(2, 1, Cursor.at(1), true);
+        replica.tell(new Replication.Shipment(
+                B.id(), LogPosition.START, true, next, false, List.of(block), 0, ReplicaState.LIVE));
+    }
 
-            Submission done = late.get(20, TimeUnit.SECONDS);
-            kit.createTestProbe().expectTerminated(replica, WAIT);
+    private List<LogPosition> followed() {
+        return told.stream()
+                .filter(Replication.Follow.class::isInstance)
+                .map(follow -> ((Replication.Follow) follow).from())
+                .toList();
+    }
 
-            assertEquals(
-                    List.of(ErrorCode.NOT_PERSISTED),
-                    done.rejections().stream().map(Rejection::code).toList());
-        } finally {
-            kit.shutdownTestKit();
-        }
+    /** To ask for what follows tells the sibling that its write is on a second disk. */
+    @Test
+    void shouldAcknowledgeNoShipmentThatIsNotInItsJournal() {
+        nodes = List.of(A, B);
+        replica.tell(new Replication.SiblingsChanged(view()));
+        await().atMost(WAIT).until(() -> !followed().isEmpty());
+        told.clear();
+
+        shipInVain();
+
+        await().atMost(WAIT).until(() -> !followed().isEmpty());
+        assertEquals(LogPosition.START, followed().getFirst());
+    }
+
+    @Test
+    void shouldTakeNoWriteWhenItRestartsAsNoHeirWouldGetIt() throws Exception {
+        CompletableFuture<Submission> first = new CompletableFuture<>();
+        write("first", first);
+        first.get(20, TimeUnit.SECONDS);
+
+        nodes = List.of(A, B, C);
+        replica.tell(new Replication.SiblingsChanged(view()));
+        replica.tell(new PartitionReplica.Stop());
+        replica.tell(new Replication.Compared(B.id(), 1)); // C is still comparing
+        await().atMost(WAIT).until(() -> told.stream().anyMatch(Replication.Compare.class::isInstance));
+
+        isArmed = true;
+        shipInVain();
+
+        Submission done = late.get(20, TimeUnit.SECONDS);
+        kit.createTestProbe().expectTerminated(replica, WAIT);
+
+        assertEquals(
+                List.of(ErrorCode.NOT_PERSISTED),
+                done.rejections().stream().map(Rejection::code).toList());
     }
 }

@@ -87,7 +87,7 @@ class LocalReplicasTest {
                 .bytes(new byte[(int) (Apply.HEAP_BYTES_MAX / 100)])
                 .toByteArray();
         List<Op> ops = List.of(new Op(1, "m", "k", ValueCell.set(Stamp.of(1, 0, "w"), value, Life.FOREVER)));
-        Submit submit = new Submit(1, ops, 10, List.of(), 0, Level.PERSISTED, answers.getRef());
+        Submit submit = new Submit(1, ops, 10, List.of(), 0, Level.REPLICATED, answers.getRef());
         for (int partition = 0; partition < 110; partition++) {
             Inbox inbox = new Inbox(10, Runnable::run, () -> {});
             replicas.register(partition, new LocalReplicas.Live(inbox, waiting, new Head(), new RecentAnswers()));

@@ -13,8 +13,10 @@ import io.topgun.crdt.Stamp;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
+import io.topgun.protocol.ErrorCode;
 import io.topgun.protocol.Level;
 import io.topgun.protocol.Op;
+import io.topgun.protocol.Rejection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,6 +94,25 @@ class ReplicationTest {
 
             behind.originMs(); // answered behind the news
             assertEquals(ReplicaState.RETURNING, behind.state());
+        }
+    }
+
+    /** It may lack what an old write belongs to, and would refuse that for good. */
+    @Test
+    void shouldHaveWhatIsOldSentAgainUntilItIsLive() {
+        try (ReplicaCluster cluster = cluster(dir, Map.of("topgun.replica.tombstone-retention", "15 minutes"))) {
+            ReplicaCluster.Machine behind = cluster.machines.getFirst();
+            behind.write(Level.REPLICATED, "new", value(999_000, 1)).join();
+            behind.kill();
+            cluster.lose(PartitionReplica.Command.class::isInstance);
+            behind.start();
+            await().atMost(ReplicaCluster.WAIT).until(() -> behind.state() == ReplicaState.RETURNING);
+
+            Submission old = behind.write(Level.PERSISTED, "old", value(5, 1)).join();
+
+            assertEquals(
+                    List.of(ErrorCode.NOT_PERSISTED),
+                    old.rejections().stream().map(Rejection::code).toList());
         }
     }
 
