@@ -267,7 +267,7 @@ export interface Client {
   /** A counter cannot be deleted. */
   getCounters(name: string): LiveCounters;
   /**
-   * Lets go of a map, as when a document is closed, unless somebody is subscribed when the running task ends: once nothing that was
+   * Lets go of a map, as when a document is closed, unless somebody is subscribed before the next `await`: once nothing that was
    * written to it before is unsent its entries leave the memory, and the server tells no more of it. What the storage has of it stays,
    * of `memory` nothing. The next `getMap` gives a live handle, and one from before is live again once somebody subscribes to it; till
    * then what is written by it is sent, but not known there, not even to its next write, and its `synced` does not resolve; one
