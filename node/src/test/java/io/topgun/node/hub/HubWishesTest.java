@@ -99,9 +99,7 @@ class HubWishesTest {
     @ValueSource(booleans = {false, true})
     void shouldHaveTheOtherNodeLookOutForASelection(boolean isAllToldAgain) {
         comes(notesOf(10));
-        hubs.losing = isAllToldAgain;
         comes(SELECTION);
-        hubs.losing = false;
         if (isAllToldAgain) {
             b.restart();
             wishesIn(10, Delay.NONE);

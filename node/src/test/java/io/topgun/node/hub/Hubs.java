@@ -122,7 +122,7 @@ final class Hubs {
     final class Host implements Directory, Here, Peers {
         final NodeId id;
         final InHand inHand = new InHand();
-        final Selections selections = new Selections();
+        Selections selections = new Selections();
         SourceBoard board = new SourceBoard();
         NodeClock clock;
         private final long storeId;
@@ -154,6 +154,7 @@ final class Hubs {
         void restart() {
             clock = clock(0);
             board = new SourceBoard();
+            selections = new Selections();
             start();
         }
 
