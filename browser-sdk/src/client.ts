@@ -326,12 +326,12 @@ export class TopGunClient implements Client {
 
   /** What was written before the first contact was stamped by a clock that may have been behind. */
   #correctClock(serverMs: number, roundTripMs: number): void {
-    const isFirst = this.#connection.nodeId === undefined;
     const beforeMs = this.#clock.nowMs();
     this.#clock.correct(serverMs, roundTripMs);
     const nowMs = this.#clock.nowMs();
     const lateMs = nowMs - Math.max(beforeMs, this.#clock.highWaterMs);
-    if (isFirst && lateMs > BEHIND_MS_MAX) this.#sender.postdate(lateMs);
+    if (this.#connection.nodeId === undefined && lateMs > BEHIND_MS_MAX)
+      this.#sender.postdate(lateMs);
   }
 
   #handle(messages: readonly (Message | Unknown)[]): void {

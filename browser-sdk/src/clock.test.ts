@@ -45,6 +45,12 @@ describe('the clock', () => {
     expect(clock.offsetMs).toBe(5_100);
   });
 
+  it('does not go back by half of a sleep for an answer that finds it a little ahead', () => {
+    const clock = new HybridClock(() => 100_000_000, 'w');
+    clock.correct(100_000_000 - 28_800_000 - 5, 28_800_000);
+    expect(clock.offsetMs).toBe(-1_005);
+  });
+
   it('has an offset kept for later pages only where the round trip cannot be why', () => {
     const kept: number[] = [];
     const clock = new HybridClock(() => 100_000_000, 'w');

@@ -87,13 +87,16 @@ export class HybridClock {
   /**
    * Learns the server's time, as it was somewhere within the last `roundTripMs`. An offset that this
    * does not contradict stays: the clocks of two machines are nearer to each other than a slow network
-   * can tell, and the order of their stamps must not depend on it. Gives whether the offset changed.
+   * can tell, and the order of their stamps must not depend on it. Another one is taken from the middle of
+   * what is possible, but not from far within: the machine may have slept for hours since it asked.
+   * Gives whether the offset changed.
    */
   correct(serverMs: number, roundTripMs: number): boolean {
     this.#monotonicOffsetMs = serverMs - performance.now();
-    const offsetMs = serverMs + roundTripMs / 2 - this.#wallMs();
-    const isWrong = Math.abs(offsetMs - this.#offsetMs) > roundTripMs / 2 + 1;
-    if (isWrong) this.#offsetMs = offsetMs;
+    const errorMs = serverMs + roundTripMs / 2 - this.#wallMs() - this.#offsetMs;
+    const isWrong = Math.abs(errorMs) > roundTripMs / 2 + 1;
+    if (isWrong)
+      this.#offsetMs += errorMs - Math.sign(errorMs) * Math.max(0, roundTripMs / 2 - SURE_MS);
     if (isWrong || roundTripMs < SURE_MS)
       this.#onOffset?.(Math.abs(this.#offsetMs) > roundTripMs + SURE_MS ? this.#offsetMs : 0);
     return isWrong;
@@ -117,8 +120,9 @@ export class HybridClock {
   }
 
   #advance(ms: number, counter: number): void {
-    if (ms < this.#ms || (ms === this.#ms && counter <= this.#counter)) return;
-    this.#ms = ms;
-    this.#counter = counter;
+    if (ms > this.#ms || (ms === this.#ms && counter > this.#counter)) {
+      this.#ms = ms;
+      this.#counter = counter;
+    }
   }
 }

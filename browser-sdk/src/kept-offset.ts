@@ -17,7 +17,7 @@ export function keptOffsetMs(databaseName: string): number {
 /** Of 0 nothing is kept. */
 export function keepOffset(databaseName: string, offsetMs: number): void {
   try {
-    if (offsetMs) window.localStorage.setItem(databaseName, `${offsetMs}`);
+    if (offsetMs) window.localStorage[databaseName] = offsetMs;
     else window.localStorage.removeItem(databaseName);
   } catch {
     // Then each page learns it for itself.

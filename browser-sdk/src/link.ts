@@ -151,10 +151,9 @@ export class Link {
   }
 
   #openSocket(): void {
-    const { WebSocket } = this.#settings;
     let socket: WebSocketLike;
     try {
-      socket = new WebSocket(this.#addresses.current, this.#subprotocols);
+      socket = new this.#settings.WebSocket(this.#addresses.current, this.#subprotocols);
     } catch (error) {
       // As a page over TLS that may not open a socket without: one of the other addresses may do.
       this.#listener.onError(invalidOption(String(error)));

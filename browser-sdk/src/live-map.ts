@@ -50,14 +50,14 @@ function isToBeTouched(replica: Replica, key: string): boolean {
   const cell = replica.expiries.has(key) && replica.cell(key);
   if (!cell) return false;
   const { idleMs, touchedMs } = lifeOf(cell);
-  return idleMs !== 0 && replica.nowMs() >= touchedMs + idleMs * TOUCH_AFTER;
+  return idleMs > 0 && replica.nowMs() >= touchedMs + idleMs * TOUCH_AFTER;
 }
 
-function lifeFrom({ ttlMs, maxIdleMs }: SetOptions, stamp: Stamp): Life {
+function lifeFrom({ ttlMs, maxIdleMs }: SetOptions, { ms }: Stamp): Life {
   if (ttlMs === undefined && maxIdleMs === undefined) return FOREVER;
-  const expiresMs = ttlMs === undefined ? 0 : stamp.ms + wholeMs('ttlMs', ttlMs, stamp.ms);
+  const expiresMs = ttlMs === undefined ? 0 : ms + wholeMs('ttlMs', ttlMs, ms);
   const idleMs = maxIdleMs === undefined ? 0 : wholeMs('maxIdleMs', maxIdleMs, 0);
-  return { expiresMs, idleMs, touchedMs: idleMs && stamp.ms };
+  return { expiresMs, idleMs, touchedMs: idleMs && ms };
 }
 
 function wholeMs(name: string, ms: number, fromMs: number): number {

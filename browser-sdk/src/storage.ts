@@ -62,7 +62,7 @@ export class Storage {
     isAgain?: boolean,
   ): Promise<void> {
     const store = await this.store;
-    const isFirst = !this.#hasLooked;
+    const hasLooked = this.#hasLooked;
     this.#hasLooked = true;
     const failed = (error: unknown): void => this.#onError(storageFailed(error));
     try {
@@ -75,7 +75,7 @@ export class Storage {
         if (this.#isClosed) return release?.();
         if (!release) {
           // Once: to read a large outbox takes long.
-          if (isFirst) await adopt(store, writer, true).catch(failed);
+          if (!hasLooked) await adopt(store, writer, true).catch(failed);
           continue;
         }
         // Held from now on: what was taken over stays under its name.

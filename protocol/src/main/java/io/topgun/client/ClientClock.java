@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 /** Source of a client's stamps, on a wall clock that may be wrong: it follows the server's time. */
 final class ClientClock {
     private static final long BEHIND_MS_MAX = 1_000;
+    private static final long WITHIN_MS_MAX = 1_000;
 
     private final LongSupplier wallMs;
     private final LongSupplier elapsedMs;
@@ -106,13 +107,14 @@ final class ClientClock {
 
     /**
      * Learns the server's time, as it was somewhere within the last {@code roundTripMs}. An offset that this does not contradict stays:
-     * the clocks of two machines are nearer to each other than a slow network can tell.
+     * the clocks of two machines are nearer to each other than a slow network can tell. Another one is taken from the middle of what is
+     * possible, but not from far within: the machine may have slept for hours since it asked.
      */
     void correct(long serverMs, long roundTripMs) {
         monotonicOffsetMs = serverMs - elapsedMs.getAsLong();
-        long learned = serverMs + roundTripMs / 2 - wallMs.getAsLong();
-        if (Math.abs(learned - offsetMs) > roundTripMs / 2 + 1) {
-            offsetMs = learned;
+        long errorMs = serverMs + roundTripMs / 2 - wallMs.getAsLong() - offsetMs;
+        if (Math.abs(errorMs) > roundTripMs / 2 + 1) {
+            offsetMs += errorMs - Long.signum(errorMs) * Math.max(0, roundTripMs / 2 - WITHIN_MS_MAX);
         }
     }
 

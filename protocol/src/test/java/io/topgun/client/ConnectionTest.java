@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionTest {
     private final AtomicLong nowMs = new AtomicLong();
@@ -57,17 +59,18 @@ class ConnectionTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"0, 0", "5, 1005"})
     @Timeout(30)
-    void shouldTakeNoTimeFromAnAnswerThatCameBeforeTheMachineSlept() throws Exception {
+    void shouldTakeNoTimeFromAnAnswerThatCameBeforeTheMachineSlept(long wasAheadMs, long backMs) throws Exception {
         try (FramePeer peer = new FramePeer()) {
             Connection connection = pinging(peer);
-            peer.send(0x82, MessageCodec.encode(new Message.Pong(1, wallMs.get())));
+            peer.send(0x82, MessageCodec.encode(new Message.Pong(1, wallMs.get() - wasAheadMs)));
             wallMs.addAndGet(TimeUnit.HOURS.toMillis(8));
 
             turns.take().run();
 
-            assertEquals(wallMs.get(), clock.nowMs());
+            assertEquals(wallMs.get() - backMs, clock.nowMs());
             connection.close();
         }
     }
