@@ -69,24 +69,21 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, Allowed allowed, 
 
     /**
      * Whether a live replica should judge it. One that still copies would acknowledge an update of a key that holds a value, which is then lost
-     * ({@link Clash}); who has the value refuses it.
+     * ({@link Clash}); who has the value refuses it. And it refuses the touch of a value once the stamp is old, which stays that of the write.
      */
     public boolean isForLiveReplica() {
-        return hasTouch() || ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && !fields.hasBase());
+        return hasTouch() || ops.stream().map(Op::delta).anyMatch(Apply::isUpdateOrTouchOfAValue);
     }
 
-    /**
-     * Whether it has a touch, for which one that still copies refuses all of it ({@link #refuseOlder}): for that of a value once its stamp,
-     * which stays that of the write, is old.
-     */
-    public boolean hasTouch() {
-        return ops.stream().map(Op::delta).anyMatch(Apply::isTouch);
-    }
-
-    private static boolean isTouch(Cell delta) {
+    private static boolean isUpdateOrTouchOfAValue(Cell delta) {
         return delta instanceof ValueCell value
                 ? value.life().touchedMs() > Stamp.msOf(value.time())
-                : delta instanceof FieldsCell fields && fields.isTouch();
+                : delta instanceof FieldsCell fields && !fields.hasBase();
+    }
+
+    /** Whether it has the touch of an object, for which one that still copies refuses all of it ({@link #refuseOlder}). */
+    public boolean hasTouch() {
+        return ops.stream().anyMatch(op -> op.delta() instanceof FieldsCell fields && fields.isTouch());
     }
 
     /** Completes it with every operation refused for the same reason. */

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.crdt.Cell;
 import io.topgun.crdt.FieldsCell;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
+import io.topgun.crdt.ValueCell;
 import io.topgun.node.cluster.Delay;
 import io.topgun.node.partition.Apply;
 import io.topgun.node.partition.CopyingReplica;
@@ -277,7 +279,7 @@ class RemoteWritesTest extends PassedWrites {
         return send(FieldsCell.update(Stamp.of(1, 0, "w"), new String[] {"f"}, new byte[] {1}));
     }
 
-    private Apply send(FieldsCell delta) {
+    private Apply send(Cell delta) {
         Op op = new Op(0, "m", "k", delta);
         Apply apply = new Apply(List.of(op), 99, new Submission(1, Level.REPLICATED, done::add));
         writes.run(new RemoteWrites.Send(PARTITION, apply));
@@ -319,6 +321,16 @@ class RemoteWritesTest extends PassedWrites {
         send(FieldsCell.set(Stamp.of(1, 0, "w"), Life.of(0, 1_000, 2), new String[0], new byte[0]));
         assertEquals(List.of(), own.taken());
         assertEquals(List.of("live1"), to());
+    }
+
+    /** It refuses only those that are older than the retention, and a single live one could not replicate what comes with it. */
+    @Test
+    void shouldGiveThatOfAValueToTheOwnOneThen() {
+        CopyingReplica own = new CopyingReplica(replicas, PARTITION);
+        away.add("live2");
+        writes.run(new RemoteWrites.Seen(view()));
+        send(ValueCell.set(Stamp.of(1, 0, "w"), new byte[] {1}, Life.of(0, 1_000, 2)));
+        assertEquals(1, own.taken().size());
     }
 
     @Test
