@@ -15,7 +15,6 @@ public final class Access {
     private final List<String> tokens;
     private final Optional<SignedTokens> signed;
     private final Subjects subjects;
-    private final BooleanSupplier isClockWrong;
 
     /** What becomes of who presents a token, or none. */
     public sealed interface Entry {
@@ -45,7 +44,7 @@ public final class Access {
      * @throws SettingsException if one of them cannot be meant so
      */
     public static Access of(List<String> tokens, Config jwt, BooleanSupplier isClockWrong) {
-        Optional<SignedTokens> signed = SignedTokens.of(jwt);
+        Optional<SignedTokens> signed = SignedTokens.of(jwt, isClockWrong);
         if (signed.isPresent() && tokens.isEmpty()) {
             throw new SettingsException("Invalid setting: with topgun.auth.jwt.keys and no topgun.auth.tokens whoever"
                     + " presents no token could do everything. Set topgun.auth.tokens, for operators.");
@@ -55,15 +54,13 @@ public final class Access {
             throw new SettingsException(
                     "Invalid setting: topgun.auth.jwt.connections-max is " + connectionsMax + ", not 1 or more");
         }
-        return new Access(tokens, signed, new Subjects(connectionsMax), isClockWrong);
+        return new Access(tokens, signed, new Subjects(connectionsMax));
     }
 
-    private Access(
-            List<String> tokens, Optional<SignedTokens> signed, Subjects subjects, BooleanSupplier isClockWrong) {
+    private Access(List<String> tokens, Optional<SignedTokens> signed, Subjects subjects) {
         this.tokens = tokens.stream().map(String::strip).toList();
         this.signed = signed;
         this.subjects = subjects;
-        this.isClockWrong = isClockWrong;
     }
 
     /** Whether nobody is asked for a token. */
@@ -95,18 +92,11 @@ public final class Access {
             return new Entry.Granted(Rights.ALL, Optional.empty(), Optional.empty());
         }
         Entry entry = signed.isPresent() && token.isPresent()
-                ? unlessByAWrongClock(signed.get().judge(token.get()))
+                ? signed.get().judge(token.get())
                 : new Entry.Refused("the token is missing or wrong");
         boolean hasNoRoom = entry instanceof Entry.Granted granted
                 && !granted.subject().map(subjects::enter).orElse(true);
         return hasNoRoom ? new Entry.Later("the token's subject has too many connections") : entry;
-    }
-
-    /** A client gives up on a refusal, with all that it has yet to write. */
-    private Entry unlessByAWrongClock(Entry entry) {
-        return entry instanceof Entry.Refused && isClockWrong.getAsBoolean()
-                ? new Entry.Later("the node's clock is out of bounds, and cannot tell whether a token is good")
-                : entry;
     }
 
     /** A connection that was let in is gone. */

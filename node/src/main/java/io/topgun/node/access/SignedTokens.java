@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,10 +38,11 @@ final class SignedTokens {
 
     private final SigningKeys keys;
     private final List<Rule> rules;
+    private final BooleanSupplier isClockWrong;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
 
     /** As {@code topgun.auth.jwt} tells; empty where neither keys nor rules are set. */
-    static Optional<SignedTokens> of(Config jwt) {
+    static Optional<SignedTokens> of(Config jwt, BooleanSupplier isClockWrong) {
         String keys = jwt.getString("keys");
         List<Rule> rules = jwt.getConfigList("rules").stream().map(Rule::of).toList();
         if (keys.isEmpty() && rules.isEmpty()) {
@@ -61,10 +63,11 @@ final class SignedTokens {
                     "Invalid setting: topgun.auth.jwt.keys is an address, and neither issuer nor audience"
                             + " is set: who has the keys may sign for others, too");
         }
-        return Optional.of(new SignedTokens(SigningKeys.at(keys), issuer, audience, rules));
+        return Optional.of(new SignedTokens(SigningKeys.at(keys), issuer, audience, rules, isClockWrong));
     }
 
-    SignedTokens(SigningKeys keys, String issuer, String audience, List<Rule> rules) {
+    SignedTokens(SigningKeys keys, String issuer, String audience, List<Rule> rules, BooleanSupplier isClockWrong) {
+        this.isClockWrong = isClockWrong;
         this.keys = keys;
         this.rules = List.copyOf(rules);
         JWTClaimsSet.Builder wanted = new JWTClaimsSet.Builder();
@@ -117,6 +120,9 @@ final class SignedTokens {
         } catch (BadJOSEException | JOSEException e) {
             if (!(e instanceof BadJWTException)) {
                 keys.lookSoon(); // not for its claims: its key may be new, and have no name or that of the one before
+            } else if (isClockWrong.getAsBoolean()) {
+                // A client gives up on a refusal, with all that it has yet to write.
+                return new Access.Entry.Later("the node's clock is out of bounds, by which tokens begin and end");
             }
             return new Access.Entry.Refused("the token is refused: " + e.getMessage());
         } catch (RuntimeException e) {

@@ -54,7 +54,7 @@ class AccessTest {
         Optional<String> ended = Optional.of(issuer.token("ada", Instant.now().minusSeconds(600)));
 
         assertInstanceOf(Access.Entry.Later.class, access.enter(ended));
-        assertInstanceOf(Access.Entry.Refused.class, access.enter(Optional.empty()));
+        assertInstanceOf(Access.Entry.Refused.class, access.enter(Optional.of("no token")));
         isClockWrong.set(false);
         assertInstanceOf(Access.Entry.Refused.class, access.enter(ended));
     }

@@ -60,7 +60,8 @@ class SignedTokensTest {
                     Rule.of(ConfigFactory.parseString("maps = \"notes:{sub}:*\", may = write")),
                     Rule.of(ConfigFactory.parseString("maps = news, may = read")),
                     Rule.of(ConfigFactory.parseString("maps = bills, may = read, where { owner = \"{sub}\" }")),
-                    Rule.of(ConfigFactory.parseString("maps = tasks, may = write, where { owner = \"{sub}\" }"))));
+                    Rule.of(ConfigFactory.parseString("maps = tasks, may = write, where { owner = \"{sub}\" }"))),
+            () -> false);
     private Issuer issuer;
 
     SignedTokensTest() throws Exception {
@@ -134,7 +135,8 @@ class SignedTokensTest {
                 "topgun",
                 "rules",
                 List.of(Map.of("maps", "news", "may", "read")));
-        SignedTokens set = SignedTokens.of(ConfigFactory.parseMap(settings)).orElseThrow();
+        SignedTokens set =
+                SignedTokens.of(ConfigFactory.parseMap(settings), () -> false).orElseThrow();
         assertInstanceOf(Access.Entry.Granted.class, set.judge(issuer.sign(claims())));
         assertInstanceOf(Access.Entry.Refused.class, set.judge(issuer.sign(claims().issuer("https://example.org"))));
         assertInstanceOf(Access.Entry.Refused.class, set.judge(issuer.sign(claims().audience("another"))));
@@ -275,7 +277,7 @@ class SignedTokensTest {
                     throw new IOException(trouble.get());
                 },
                 nowMs::get);
-        SignedTokens some = new SignedTokens(late, "", "", List.of());
+        SignedTokens some = new SignedTokens(late, "", "", List.of(), () -> false);
         String token = issuer.sign(claims());
         assertInstanceOf(Access.Entry.Later.class, some.judge(token));
         trouble.set("");
