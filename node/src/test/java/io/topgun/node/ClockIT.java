@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.topgun.client.LiveMap;
+import io.topgun.client.TopGunClient;
 import io.topgun.crdt.Life;
 import io.topgun.crdt.Stamp;
 import io.topgun.crdt.ValueCell;
@@ -16,6 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +97,32 @@ class ClockIT {
             assertEquals(200, first.get("/health/ready").statusCode());
             clock.set(0);
             awaitReady(late, 200);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotSetAClientBackByAClockThatIsBehindWhatWasWritten() throws Exception {
+        int port = NodeProcess.freePort();
+        String onPort = "topgun.http.port = " + port;
+        try (NodeProcess node = NodeProcess.start(dir, "");
+                RawPeer peer = RawPeer.greeted(node.port(), "w")) {
+            assertEquals(List.of(), write(peer, "k", System.currentTimeMillis()));
+        }
+        FakedClock clock = new FakedClock(dir);
+        clock.set(-600);
+        try (TopGunClient client = TopGunClient.connect("http://127.0.0.1:" + port)) {
+            LiveMap<Integer> map = client.getMap("m", Integer.class);
+            CompletableFuture<Level> write = map.set("k", 2);
+            try (NodeProcess node = NodeProcess.start(dir, onPort, clock.environment())) {
+                map.synced().get(60, TimeUnit.SECONDS);
+                assertEquals(0, node.metric("topgun_clock_trusted"));
+            }
+            try (NodeProcess node = NodeProcess.startOnConfiguredPort(dir, onPort)) {
+                write.get(60, TimeUnit.SECONDS);
+                assertEquals(1, node.metric("topgun_clock_trusted"));
+                assertEquals(Optional.of(2), map.fetch("k").get(60, TimeUnit.SECONDS));
+            }
         }
     }
 

@@ -112,9 +112,10 @@ final class ClientClock {
      */
     void correct(long serverMs, long roundTripMs) {
         monotonicOffsetMs = serverMs - elapsedMs.getAsLong();
-        long errorMs = serverMs + roundTripMs / 2 - wallMs.getAsLong() - offsetMs;
+        long middleMs = serverMs + roundTripMs / 2 - wallMs.getAsLong();
+        long errorMs = middleMs - offsetMs;
         if (Math.abs(errorMs) > roundTripMs / 2 + 1) {
-            offsetMs += errorMs - Long.signum(errorMs) * Math.max(0, roundTripMs / 2 - WITHIN_MS_MAX);
+            offsetMs = middleMs - Long.signum(errorMs) * Math.max(0, roundTripMs / 2 - WITHIN_MS_MAX);
         }
     }
 

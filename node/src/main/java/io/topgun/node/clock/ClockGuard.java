@@ -37,12 +37,16 @@ final class ClockGuard {
             return Optional.of(NodeClock.OUT_OF_BOUNDS + by + step(wallMs, steadyMs) / 1000 + " s, more than "
                     + stepMaxMs / 1000 + " s");
         }
-        long behind = newestMs - wallMs;
-        if (behind > behindMaxMs) {
-            return Optional.of(NodeClock.OUT_OF_BOUNDS + "it is " + behind / 1000
+        if (isBehind(wallMs, newestMs)) {
+            return Optional.of(NodeClock.OUT_OF_BOUNDS + "it is " + (newestMs - wallMs) / 1000
                     + " s behind the newest write, more than " + behindMaxMs / 1000 + " s");
         }
         return Optional.empty();
+    }
+
+    /** Whether a time is out of bounds by what was written. */
+    boolean isBehind(long ms, long newestMs) {
+        return newestMs - ms > behindMaxMs;
     }
 
     /** Follows a clock that drifts or is slewed; one that stepped too far is expected back where it was. */

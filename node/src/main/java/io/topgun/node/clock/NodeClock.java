@@ -1,5 +1,6 @@
 package io.topgun.node.clock;
 
+import io.topgun.crdt.Stamp;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +47,15 @@ public final class NodeClock {
     /** Milliseconds since 1970 to tell clients, who set their clocks by it: a step that is out of bounds does not show. */
     public long nowMs() {
         return guard.trustedMs(wallMs.getAsLong(), steadyMs.getAsLong());
+    }
+
+    /**
+     * The same for a client whose own clock is so far ahead of that. Where this one is behind what was written it may be the wrong one, and the
+     * client is left at its time: it would stamp what waits anew, to lose against older writes once the clock is mended.
+     */
+    public long toldMs(long aheadMs) {
+        long nowMs = nowMs();
+        return guard.isBehind(nowMs, newestMs.get()) ? nowMs + Math.clamp(aheadMs, 0, Stamp.MS_MAX - nowMs) : nowMs;
     }
 
     /** For how long the node has run; 0 while its clock cannot be trusted, as it has no say then. */

@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * One connection's side of the protocol: frames in, frames out, no socket.
@@ -36,14 +35,6 @@ import java.util.function.Supplier;
  * <p>Confined to the thread of its connection. Everything that comes from another thread comes through the connection.
  */
 final class Session {
-    /**
-     * Who serves: told to the client in WELCOME and STORE.
-     *
-     * @param level the highest that the cluster reaches now, and the one for who names none
-     * @param nodes the addresses of the cluster's nodes now; none if there is only one
-     */
-    record Host(String nodeId, long storeId, long incarnation, Supplier<Level> level, Supplier<List<String>> nodes) {}
-
     private final SessionSettings settings;
     private final Host host;
     private final Grid grid;
@@ -59,6 +50,7 @@ final class Session {
     private final BitSet toldStores = new BitSet();
     private SourceTable sources = SourceTable.NONE;
     private boolean greeted;
+    private long clientAheadMs;
     private Access.Entry.Granted granted = Access.Entry.Granted.NOTHING;
     private Level toldLevel = Level.APPLIED;
     private Optional<Closing> closing = Optional.empty();
@@ -159,7 +151,7 @@ final class Session {
             case Message.Unsubscribe unsubscribe -> onUnsubscribe(unsubscribe);
             case Message.Fetch fetch -> onQuestion(fetch.subId(), fetch.map(), () -> reads.fetch(fetch));
             case Message.Pick pick -> onQuestion(pick.subId(), pick.map(), () -> reads.pick(pick));
-            case Message.Ping ping -> outbox.add(new Message.Pong(ping.id(), wallMs.getAsLong()));
+            case Message.Ping ping -> outbox.add(new Message.Pong(ping.id(), toldMs()));
             case Message.Pong pong -> {} // its arrival was what we asked for
             case Message.Unknown unknown -> error(ErrorCode.UNKNOWN_TYPE, "type " + unknown.type());
             case Message.Refused refused -> error(refused.code(), refused.text(), refused.about());
@@ -193,6 +185,7 @@ final class Session {
         } else if (!Stamp.isWriter(hello.writer())) {
             fail(ErrorCode.MALFORMED, "not a writer id");
         } else {
+            clientAheadMs = hello.clockMs() - wallMs.getAsLong();
             switch (settings.access().enter(hello.token())) {
                 case Access.Entry.Granted entry -> welcome(entry);
                 case Access.Entry.Refused refused -> fail(ErrorCode.UNAUTHENTICATED, refused.why());
@@ -201,19 +194,17 @@ final class Session {
         }
     }
 
+    private long toldMs() {
+        return host.toldMs().applyAsLong(clientAheadMs);
+    }
+
     private void welcome(Access.Entry.Granted entry) {
         greeted = true;
         granted = entry;
         Level level = host.level().get();
         toldLevel = level;
         outbox.add(new Message.Welcome(
-                MessageCodec.VERSION,
-                wallMs.getAsLong(),
-                host.nodeId(),
-                Partitions.COUNT,
-                level,
-                level,
-                settings.limits()));
+                MessageCodec.VERSION, toldMs(), host.nodeId(), Partitions.COUNT, level, level, settings.limits()));
         outbox.add(new Message.Store(0, host.storeId(), host.incarnation()));
         toldStores.set(0);
         List<String> nodes = host.nodes().get();
@@ -241,7 +232,7 @@ final class Session {
     }
 
     void onOpsDone(OpsInFlight.Frame frame) {
-        Message.Ack ack = inFlight.done(frame, wallMs.getAsLong());
+        Message.Ack ack = inFlight.done(frame, toldMs());
         metrics.acknowledged(ack);
         outbox.add(ack);
     }

@@ -72,8 +72,13 @@ public final class SyncRoute {
         this.whyNotServing = whyNotServing;
         this.level = alone;
         NodeInfo self = directory.view().own();
-        Session.Host host = new Session.Host(
-                Long.toHexString(self.storeId()), self.storeId(), self.incarnation(), () -> level, () -> nodes);
+        Host host = new Host(
+                Long.toHexString(self.storeId()),
+                self.storeId(),
+                self.incarnation(),
+                () -> level,
+                () -> nodes,
+                clock::toldMs);
         SessionMetrics metrics = new SessionMetrics(registry);
         Map<EventExecutor, LoopTurns> turns = new ConcurrentHashMap<>();
         metrics.watch(turns.values());

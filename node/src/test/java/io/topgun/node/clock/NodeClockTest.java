@@ -24,6 +24,15 @@ class NodeClockTest {
         clock.watch();
     }
 
+    @Test
+    void shouldLeaveAClientAheadOnlyWhileItIsBehindWhatWasWritten() {
+        clock.observe(START + 30_000);
+        assertEquals(START, clock.toldMs(600_000));
+        clock.observe(START + 30_001);
+        assertEquals(START + 600_000, clock.toldMs(600_000));
+        assertEquals(START, clock.toldMs(-600_000));
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {60_000, -60_000})
     void shouldTakeAStepWithinBounds(long step) {

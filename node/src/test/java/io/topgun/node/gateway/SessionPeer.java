@@ -124,7 +124,7 @@ final class SessionPeer {
                 Duration.ofSeconds(1));
         session = new Session(
                 settings,
-                new Session.Host("node", STORE, INCARNATION, () -> this.level, List::of),
+                new Host("node", STORE, INCARNATION, () -> this.level, List::of, aheadMs -> nowMs),
                 new HeldGrid(),
                 () -> nowMs,
                 METRICS,

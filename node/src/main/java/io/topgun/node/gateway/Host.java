@@ -1,0 +1,21 @@
+package io.topgun.node.gateway;
+
+import io.topgun.protocol.Level;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * Who serves: told to the client in WELCOME and STORE.
+ *
+ * @param level the highest that the cluster reaches now, and the one for who names none
+ * @param nodes the addresses of the cluster's nodes now; none if there is only one
+ * @param toldMs the time for a client, by how far its clock is ahead
+ */
+record Host(
+        String nodeId,
+        long storeId,
+        long incarnation,
+        Supplier<Level> level,
+        Supplier<List<String>> nodes,
+        LongUnaryOperator toldMs) {}
