@@ -122,7 +122,7 @@ public final class Main {
             Config given = NodeSettings.read(file, overrides);
             boolean isOfCluster = overrides.containsKey("topgun.cluster.port")
                     || overrides.containsKey("topgun.cluster.seeds")
-                    || Seeds.in(Path.of(given.getString("topgun.data-dir"))).knowsOneAt(host);
+                    || Seeds.in(Path.of(given.getString("topgun.data-dir"))).isOfClusterAt(host);
             if (isOfCluster && given.getString("topgun.cluster.host").equals("127.0.0.1")) {
                 overrides.put("topgun.cluster.host", host);
             }

@@ -77,10 +77,16 @@ public final class Seeds {
         return !kept.isEmpty() || !greater.isEmpty();
     }
 
-    /** Whether a member was at this host, as this node itself. */
-    public synchronized boolean knowsOneAt(String host) {
-        return kept.keySet().stream()
-                .anyMatch(member -> member.startsWith(host + ":") || member.startsWith("[" + host + "]:"));
+    /**
+     * Whether other nodes are to reach this one at the host of its clients, and not at 127.0.0.1: a member was there, as this node itself.
+     * Or none was at the latter, and the host is spelled otherwise now, or has changed.
+     */
+    public synchronized boolean isOfClusterAt(String host) {
+        return knowsOneAt(host) || (!kept.isEmpty() && !knowsOneAt("127.0.0.1"));
+    }
+
+    private boolean knowsOneAt(String host) {
+        return kept.keySet().stream().anyMatch(member -> member.startsWith(host + ":"));
     }
 
     /** Whether it knows of a node at another {@code host:port}. */

@@ -49,12 +49,19 @@ class SeedsTest {
         assertEquals(List.of(SELF, SECOND), seeds().order(SELF, List.of(), 0));
     }
 
-    /** A flag may have it bare, and members have it in brackets. */
+    /** Else it would begin a cluster of its own on loopback. */
     @Test
-    void shouldKnowAMemberByItsAddressOfIpv6() {
-        seeds().keep(members("[fd00::2]:7270"), true);
-        assertTrue(seeds().knowsOneAt("fd00::2") && seeds().knowsOneAt("[fd00::2]"));
-        assertFalse(seeds().knowsOneAt("fd00::"));
+    void shouldBeOfItsClusterHoweverItsHostIsSpelled() {
+        assertFalse(seeds().isOfClusterAt("fd00::2"));
+        seeds().keep(members("[fd00::1]:7270", "[fd00::2]:7270"), true);
+        assertTrue(seeds().isOfClusterAt("fd00::2") && seeds().isOfClusterAt("node2"));
+    }
+
+    @Test
+    void shouldStayOnLoopbackWhereOnlyItsClientsComeFromElsewhere() {
+        seeds().keep(members(SELF, SECOND), true);
+        assertTrue(seeds().isOfClusterAt("127.0.0.2"));
+        assertFalse(seeds().isOfClusterAt("0.0.0.0"));
     }
 
     @Test
