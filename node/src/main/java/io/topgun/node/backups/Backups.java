@@ -55,7 +55,7 @@ public final class Backups {
     public Backups(
             Path dataDir, Path store, Consumer<Path> copyStore, NodeClock clock, ToLongFunction<File> freeBytes) {
         this.store = store;
-        this.dir = dataDir.toAbsolutePath().normalize().resolve("backups");
+        this.dir = dataDir.toAbsolutePath().resolve("backups"); // not normalized: ".." behind a link leads elsewhere
         this.unfinished = dir.resolve("unfinished");
         this.copyStore = copyStore;
         this.clock = clock;

@@ -52,7 +52,8 @@ final class Origins {
 
     /** Whether a request names the host of this address. */
     static boolean isAskedAt(String url, HttpHeaders headers) {
-        return !url.isEmpty() && authority(url).equals(authority(headers.get(HttpHeaderNames.HOST, "")));
+        return !url.isEmpty()
+                && HOSTS.stream().anyMatch(host -> authority(url).equals(authority(headers.get(host, ""))));
     }
 
     /** Without tokens the node is on loopback, and a page that reaches it by another name came by DNS rebinding. */

@@ -69,7 +69,7 @@ record ImportOptions(
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new IllegalArgumentException("Not a file that can be read: " + text);
         }
-        return file.toAbsolutePath().normalize();
+        return file.toAbsolutePath(); // not normalized: ".." behind a link leads elsewhere
     }
 
     private static String map(String name) {

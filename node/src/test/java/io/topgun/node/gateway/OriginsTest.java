@@ -20,6 +20,14 @@ class OriginsTest {
         return new DefaultHttpHeaders().add(HttpHeaderNames.HOST, host).add(HttpHeaderNames.ORIGIN, origin);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a.example.org, true", "all.example.org, false"})
+    void shouldKnowItsOwnAddressBehindAProxyThatAsksByAnother(String asked, boolean isOwn) {
+        HttpHeaders headers =
+                new DefaultHttpHeaders().add("Host", "127.0.0.1:8080").add("X-Forwarded-Host", asked);
+        assertEquals(isOwn, Origins.isAskedAt("https://a.example.org", headers));
+    }
+
     @Test
     void shouldLetAPageOfANewNodeInHoweverManyThereWere() {
         IntStream.rangeClosed(0, 2_000).forEach(node -> origins.add("http://node" + node));

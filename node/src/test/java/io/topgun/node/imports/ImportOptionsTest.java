@@ -52,6 +52,16 @@ class ImportOptionsTest {
     }
 
     @Test
+    void shouldFindTheFileThatAShellWouldBehindALink() throws IOException {
+        Path release = Files.createDirectories(directory.resolve("releases/7"));
+        Path meant = Files.createFile(release.resolveSibling("rows.json"));
+        Path given =
+                Files.createSymbolicLink(directory.resolve("current"), release).resolve("../rows.json");
+        ImportOptions options = ImportOptions.parse(List.of(given.toString(), "m", "--key", "id"), Map.of());
+        assertEquals(meant.toRealPath(), options.file().toRealPath());
+    }
+
+    @Test
     void shouldSayWhatIsWrong() {
         assertRefused("FILE and MAP", file, "--key", "id");
         assertRefused("FILE and MAP", file, "m", "more", "--key", "id");
