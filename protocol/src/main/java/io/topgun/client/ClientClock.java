@@ -23,6 +23,8 @@ final class ClientClock {
     private HybridClock clock;
     /** The greatest time of a stamp that the server has. */
     private long seen;
+    /** Of the last stamp that was given out before any was seen. */
+    private long unawareMs;
     /** Of stamps that are in use, times that it will come to. */
     private final Set<Long> taken = new HashSet<>();
     /** What the server's clock is ahead of this machine's. Readers, too, ask for the time. */
@@ -59,6 +61,7 @@ final class ClientClock {
         while (taken.contains(stamp.time())) {
             stamp = clock.next();
         }
+        unawareMs = seen == 0 ? stamp.ms() : unawareMs;
         return stamp;
     }
 
@@ -124,7 +127,9 @@ final class ClientClock {
      * of all later ones.
      */
     long learn(long serverMs, long roundTripMs) {
-        long beforeMs = Math.max(nowMs(), lastMs());
+        // Not by what a fetch has brought meanwhile. What was stamped behind that is moved too far, and then stamped
+        // again.
+        long beforeMs = Math.max(nowMs(), unawareMs);
         correct(serverMs, roundTripMs);
         long behindMs = nowMs() - beforeMs;
         boolean isLate = !hasTime && behindMs > BEHIND_MS_MAX;

@@ -91,6 +91,22 @@ class WrongClockTest {
         assertEquals(Optional.of(stored), replica.visible("a"));
     }
 
+    /** That goes by HTTP, and may be answered before the greeting is. */
+    @Test
+    void shouldMoveWhatWasWrittenBeforeAFetch() {
+        wallMs = SERVER_MS - HOUR_MS;
+        set("before");
+        clock.observe(Stamp.time(SERVER_MS - 5_000, 0));
+        set("behind");
+
+        List<Stamp> stamps = connect().stream().map(Cells::setAt).toList();
+
+        assertEquals(
+                List.of(SERVER_MS, SERVER_MS), stamps.stream().map(Stamp::ms).toList());
+        assertTrue(stamps.getFirst().compareTo(stamps.getLast()) < 0);
+        assertEquals(Optional.of("behind"), replica.visible("a").flatMap(codec::read));
+    }
+
     @ParameterizedTest
     @MethodSource("values")
     void shouldKeepWhatItHoldsWhereTheClockWasAhead(Object value) {
