@@ -79,10 +79,10 @@ public final class Seeds {
 
     /**
      * Whether other nodes are to reach this one at the host of its clients, and not at 127.0.0.1: a member was there, as this node itself.
-     * Or none was at the latter, and the host is spelled otherwise now, or has changed.
+     * Or it had others, of which none was at the latter: the host is spelled otherwise now, or has changed.
      */
     public synchronized boolean isOfClusterAt(String host) {
-        return knowsOneAt(host) || (!kept.isEmpty() && !knowsOneAt("127.0.0.1"));
+        return knowsOneAt(host) || (kept.size() > 1 && !knowsOneAt("127.0.0.1"));
     }
 
     private boolean knowsOneAt(String host) {

@@ -52,7 +52,8 @@ class SeedsTest {
     /** Else it would begin a cluster of its own on loopback. */
     @Test
     void shouldBeOfItsClusterHoweverItsHostIsSpelled() {
-        assertFalse(seeds().isOfClusterAt("fd00::2"));
+        seeds().keep(members("[fd00::2]:7270"), true);
+        assertFalse(seeds().isOfClusterAt("0.0.0.0"), "the others have left");
         seeds().keep(members("[fd00::1]:7270", "[fd00::2]:7270"), true);
         assertTrue(seeds().isOfClusterAt("fd00::2") && seeds().isOfClusterAt("node2"));
     }
