@@ -126,6 +126,24 @@ class ClockIT {
         }
     }
 
+    /** As behind a pause of its machine. */
+    @Test
+    @Tag("slow")
+    void shouldNotSetAClientBackWhenItsClockHasSteppedToTheRightTime() throws Exception {
+        FakedClock clock = new FakedClock(dir);
+        clock.set(-3600);
+        try (NodeProcess node = NodeProcess.start(dir, "", clock.environment())) {
+            assertEquals(1, node.metric("topgun_clock_trusted"));
+            clock.set(0);
+            awaitReady(node, 503);
+            try (RawPeer peer = new RawPeer(node.port())) {
+                peer.send(RawPeer.hello("w"));
+                long told = peer.expect(Message.Welcome.class).serverMs();
+                assertTrue(Math.abs(told - System.currentTimeMillis()) < 30_000);
+            }
+        }
+    }
+
     /** A client may be so far ahead, and a node that is started with a lower bound finds itself behind it. */
     @Test
     @Tag("slow")

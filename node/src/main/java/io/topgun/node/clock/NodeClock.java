@@ -4,6 +4,7 @@ import io.topgun.crdt.Stamp;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +51,27 @@ public final class NodeClock {
     }
 
     /**
-     * The same for a client whose own clock is so far ahead of that. Where this one is behind what was written it may be the wrong one, and the
-     * client is left at its time: it would stamp what waits anew, to lose against older writes once the clock is mended.
+     * The same for one client, which says that it is this time; not safe for threads. While its writes wait for this clock, that does not set
+     * it back: the time told may be the wrong one, also the one from before a step, as behind a pause of the machine. The client would stamp
+     * what waits anew, to be over or lose against older writes once it is taken.
+     *
+     * @param othersTakeWrites whether those of this node's clients go to others when its clock has stepped
      */
-    public long toldMs(long aheadMs) {
-        long nowMs = nowMs();
-        return guard.isBehind(nowMs, newestMs.get()) ? nowMs + Math.clamp(aheadMs, 0, Stamp.MS_MAX - nowMs) : nowMs;
+    public LongSupplier forClient(long clientMs, BooleanSupplier othersTakeWrites) {
+        return new LongSupplier() {
+            private long offsetMs = clientMs - steadyMs.getAsLong();
+
+            @Override
+            public long getAsLong() {
+                long atMs = steadyMs.getAsLong();
+                long toldMs = nowMs();
+                if (fault().isPresent() && !(hasStepped() && othersTakeWrites.getAsBoolean())) {
+                    toldMs = Math.clamp(atMs + offsetMs, toldMs, Stamp.MS_MAX);
+                }
+                offsetMs = toldMs - atMs;
+                return toldMs;
+            }
+        };
     }
 
     /** For how long the node has run; 0 while its clock cannot be trusted, as it has no say then. */
@@ -98,9 +114,9 @@ public final class NodeClock {
         return guard.fault(wallMs.getAsLong(), steadyMs.getAsLong(), newestMs.get());
     }
 
-    /** Whether the wall clock has stepped out of bounds: nothing may be written by it, but the time told is the right one. */
+    /** Whether the wall clock has stepped out of bounds: nothing may be written by it, but nothing is wrong with the time told. */
     public boolean hasStepped() {
-        return guard.hasStepped(wallMs.getAsLong(), steadyMs.getAsLong());
+        return guard.hasStepped(wallMs.getAsLong(), steadyMs.getAsLong()) && !guard.isBehind(nowMs(), newestMs.get());
     }
 
     /** Once a second: follows slow drift, and says in the log when the clock can no longer be trusted, and when it can again. */

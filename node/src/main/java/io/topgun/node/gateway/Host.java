@@ -2,7 +2,8 @@ package io.topgun.node.gateway;
 
 import io.topgun.protocol.Level;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -10,7 +11,7 @@ import java.util.function.Supplier;
  *
  * @param level the highest that the cluster reaches now, and the one for who names none
  * @param nodes the addresses of the cluster's nodes now; none if there is only one
- * @param toldMs the time for a client, by how far its clock is ahead
+ * @param clocks the one by which a client is told the time, for the time of its HELLO
  */
 record Host(
         String nodeId,
@@ -18,4 +19,4 @@ record Host(
         long incarnation,
         Supplier<Level> level,
         Supplier<List<String>> nodes,
-        LongUnaryOperator toldMs) {}
+        LongFunction<LongSupplier> clocks) {}

@@ -50,7 +50,7 @@ final class Session {
     private final BitSet toldStores = new BitSet();
     private SourceTable sources = SourceTable.NONE;
     private boolean greeted;
-    private long clientAheadMs;
+    private LongSupplier toldMs;
     private Access.Entry.Granted granted = Access.Entry.Granted.NOTHING;
     private Level toldLevel = Level.APPLIED;
     private Optional<Closing> closing = Optional.empty();
@@ -63,6 +63,7 @@ final class Session {
         this.host = host;
         this.grid = grid;
         this.wallMs = wallMs;
+        this.toldMs = wallMs;
         this.metrics = metrics;
         this.subscriber = ports.subscriber();
         this.inFlight = new OpsInFlight(grid, ports.whenDone());
@@ -151,7 +152,7 @@ final class Session {
             case Message.Unsubscribe unsubscribe -> onUnsubscribe(unsubscribe);
             case Message.Fetch fetch -> onQuestion(fetch.subId(), fetch.map(), () -> reads.fetch(fetch));
             case Message.Pick pick -> onQuestion(pick.subId(), pick.map(), () -> reads.pick(pick));
-            case Message.Ping ping -> outbox.add(new Message.Pong(ping.id(), toldMs()));
+            case Message.Ping ping -> outbox.add(new Message.Pong(ping.id(), toldMs.getAsLong()));
             case Message.Pong pong -> {} // its arrival was what we asked for
             case Message.Unknown unknown -> error(ErrorCode.UNKNOWN_TYPE, "type " + unknown.type());
             case Message.Refused refused -> error(refused.code(), refused.text(), refused.about());
@@ -185,7 +186,7 @@ final class Session {
         } else if (!Stamp.isWriter(hello.writer())) {
             fail(ErrorCode.MALFORMED, "not a writer id");
         } else {
-            clientAheadMs = hello.clockMs() - wallMs.getAsLong();
+            toldMs = host.clocks().apply(hello.clockMs());
             switch (settings.access().enter(hello.token())) {
                 case Access.Entry.Granted entry -> welcome(entry);
                 case Access.Entry.Refused refused -> fail(ErrorCode.UNAUTHENTICATED, refused.why());
@@ -194,17 +195,19 @@ final class Session {
         }
     }
 
-    private long toldMs() {
-        return host.toldMs().applyAsLong(clientAheadMs);
-    }
-
     private void welcome(Access.Entry.Granted entry) {
         greeted = true;
         granted = entry;
         Level level = host.level().get();
         toldLevel = level;
         outbox.add(new Message.Welcome(
-                MessageCodec.VERSION, toldMs(), host.nodeId(), Partitions.COUNT, level, level, settings.limits()));
+                MessageCodec.VERSION,
+                toldMs.getAsLong(),
+                host.nodeId(),
+                Partitions.COUNT,
+                level,
+                level,
+                settings.limits()));
         outbox.add(new Message.Store(0, host.storeId(), host.incarnation()));
         toldStores.set(0);
         List<String> nodes = host.nodes().get();
@@ -232,7 +235,7 @@ final class Session {
     }
 
     void onOpsDone(OpsInFlight.Frame frame) {
-        Message.Ack ack = inFlight.done(frame, toldMs());
+        Message.Ack ack = inFlight.done(frame, toldMs.getAsLong());
         metrics.acknowledged(ack);
         outbox.add(ack);
     }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -72,13 +73,14 @@ public final class SyncRoute {
         this.whyNotServing = whyNotServing;
         this.level = alone;
         NodeInfo self = directory.view().own();
+        BooleanSupplier othersTakeWrites = () -> directory.view().othersTakeWrites();
         Host host = new Host(
                 Long.toHexString(self.storeId()),
                 self.storeId(),
                 self.incarnation(),
                 () -> level,
                 () -> nodes,
-                clock::toldMs);
+                clientMs -> clock.forClient(clientMs, othersTakeWrites));
         SessionMetrics metrics = new SessionMetrics(registry);
         Map<EventExecutor, LoopTurns> turns = new ConcurrentHashMap<>();
         metrics.watch(turns.values());

@@ -100,8 +100,9 @@ final class Uplink implements AutoCloseable {
         return Optional.empty();
     }
 
+    /** It keeps no time, and stamps by that of the node alone. */
     private Message.Hello hello() {
-        return Message.Hello.of(writer, token, System.currentTimeMillis(), "topgun-import");
+        return Message.Hello.of(writer, token, 0, "topgun-import");
     }
 
     /** Ends the connection; {@link #tryAgain} makes another. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,10 +28,27 @@ class NodeClockTest {
     @Test
     void shouldLeaveAClientAheadOnlyWhileItIsBehindWhatWasWritten() {
         clock.observe(START + 30_000);
-        assertEquals(START, clock.toldMs(600_000));
-        clock.observe(START + 30_001);
-        assertEquals(START + 600_000, clock.toldMs(600_000));
-        assertEquals(START, clock.toldMs(-600_000));
+        LongSupplier corrected = clock.forClient(START + 600_000, () -> true);
+        assertEquals(START, corrected.getAsLong());
+
+        clock.observe(START + 600_000);
+        LongSupplier ahead = clock.forClient(START + 600_000, () -> true);
+        pass(1_000);
+        assertEquals(START + 601_000, ahead.getAsLong());
+        assertEquals(START + 1_000, corrected.getAsLong());
+        assertEquals(START + 1_000, clock.forClient(0, () -> true).getAsLong());
+
+        wallMs += 20_000; // as it is slewed
+        assertEquals(START + 601_000, ahead.getAsLong());
+    }
+
+    /** The machine was paused for an hour. Others judge stamps by the time from before, and would refuse those of that client. */
+    @Test
+    void shouldLeaveAClientAheadBehindAStepUnlessOthersTakeItsWrites() {
+        wallMs += 3_600_000;
+        assertEquals(wallMs, clock.forClient(wallMs, () -> false).getAsLong());
+        assertEquals(START, clock.forClient(START, () -> false).getAsLong());
+        assertEquals(START, clock.forClient(wallMs, () -> true).getAsLong());
     }
 
     @ParameterizedTest

@@ -145,6 +145,8 @@ class NodeGridTest {
         nodes.add(node("other"));
         clock.observe(START + 600_000);
         assertTrue(grid.fault().orElseThrow().contains("behind the newest write"));
+        wallMs += 600_000;
+        assertTrue(grid.fault().orElseThrow().contains("it stepped"), "and it would judge by the time from before");
     }
 
     private Apply submit(Cell delta) {

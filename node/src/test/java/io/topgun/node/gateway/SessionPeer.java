@@ -124,7 +124,7 @@ final class SessionPeer {
                 Duration.ofSeconds(1));
         session = new Session(
                 settings,
-                new Host("node", STORE, INCARNATION, () -> this.level, List::of, aheadMs -> nowMs),
+                new Host("node", STORE, INCARNATION, () -> this.level, List::of, clientMs -> () -> nowMs),
                 new HeldGrid(),
                 () -> nowMs,
                 METRICS,
