@@ -127,9 +127,7 @@ final class ClientClock {
      * of all later ones.
      */
     long learn(long serverMs, long roundTripMs) {
-        // Not by what a fetch has brought meanwhile. What was stamped behind that is moved too far, and then stamped
-        // again.
-        long beforeMs = Math.max(nowMs(), unawareMs);
+        long beforeMs = Math.max(nowMs(), unawareMs); // not what a fetch has brought meanwhile
         correct(serverMs, roundTripMs);
         long behindMs = nowMs() - beforeMs;
         boolean isLate = !hasTime && behindMs > BEHIND_MS_MAX;

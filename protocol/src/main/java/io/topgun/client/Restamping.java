@@ -42,6 +42,7 @@ final class Restamping {
         clock.advance(Stamp.time(clock.lastMs() + byMs, Stamp.COUNTER_MAX));
         all.forEach(op -> op.postdate(byMs));
         remake(all, all);
+        ofFuture(all, clock, clock.nowMs()); // what was stamped behind a fetch was not as early
     }
 
     private static void remake(Collection<PendingOp> restamped, Collection<PendingOp> all) {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client writes, and touches, before it learns that its clock is wrong. */
 class WrongClockTest {
@@ -92,9 +93,10 @@ class WrongClockTest {
     }
 
     /** That goes by HTTP, and may be answered before the greeting is. */
-    @Test
-    void shouldMoveWhatWasWrittenBeforeAFetch() {
-        wallMs = SERVER_MS - HOUR_MS;
+    @ParameterizedTest
+    @ValueSource(longs = {30_000, HOUR_MS})
+    void shouldMoveWhatWasWrittenBeforeAFetch(long behindMs) {
+        wallMs = SERVER_MS - behindMs;
         set("before");
         clock.observe(Stamp.time(SERVER_MS - 5_000, 0));
         set("behind");
