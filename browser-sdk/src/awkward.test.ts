@@ -32,7 +32,7 @@ function read(bytes: Uint8Array): Value {
 function readInCell(bytes: Uint8Array): Value | undefined {
   const form = Buffer.concat([unhex('86616b0105006177'), bytes]);
   const reader = new CborReader(form);
-  const [, cell] = decodeCanonical(reader);
+  const { cell } = decodeCanonical(reader);
   checkEnd(reader);
   return cell.kind === 'value' ? cell.value : undefined;
 }

@@ -122,14 +122,19 @@ export function readBlock(reader: CborReader, isLazy?: boolean): Block {
   if (isLazy) refs.unread = unreadOf(reader, refs);
   const entries: Entry[] = [];
   for (let i = 3; i < length; i += 2) {
-    const map = reader.text();
-    if (!isReadName(map, reader.limits)) throw malformed('no map name');
+    const map = readMapName(reader);
     const count = reader.array();
     for (let j = 0; j < count; j++) {
       entries.push(readEntry(reader, map, refs));
     }
   }
   return { entries, newestMs: refs.newestMs, newestCounter: refs.newestCounter };
+}
+
+export function readMapName(reader: CborReader): string {
+  const name = reader.text();
+  if (!isReadName(name, reader.limits)) throw malformed('no map name');
+  return name;
 }
 
 function readTables(reader: CborReader): ReadRefs {

@@ -32,10 +32,6 @@ export class CborWriter {
     this.#head(0x80, length);
   }
 
-  map(length: number): void {
-    this.#head(0xa0, length);
-  }
-
   null(): void {
     this.#byte(0xf6);
   }
@@ -62,7 +58,7 @@ export class CborWriter {
     this.#at += 9;
   }
 
-  number(value: number): void {
+  #number(value: number): void {
     if (Number.isSafeInteger(value)) {
       this.integer(value);
       return;
@@ -96,7 +92,7 @@ export class CborWriter {
 
   value(value: Value): void {
     if (typeof value === 'string') this.text(value);
-    else if (typeof value === 'number') this.number(value);
+    else if (typeof value === 'number') this.#number(value);
     else if (typeof value === 'boolean') this.boolean(value);
     else if (typeof value === 'bigint') this.#bigint(value);
     else if (value === null) this.null();
@@ -106,7 +102,7 @@ export class CborWriter {
       for (const item of value) this.value(item);
     } else {
       const names = Object.keys(value).sort(compareText);
-      this.map(names.length);
+      this.#head(0xa0, names.length);
       for (const name of names) {
         this.text(name);
         this.value(value[name] as Value);

@@ -21,10 +21,9 @@ import { type Unread, UnreadFields } from './unread-fields.ts';
 import { defineField, type Value } from './value.ts';
 import { valueCell } from './value-cell.ts';
 
-export function decodeCanonical(reader: CborReader): [key: string, cell: Cell] {
+export function decodeCanonical(reader: CborReader): Pick<Entry, 'key' | 'cell'> {
   const refs = readRefs(0, [], readWriter, (from) => from.text());
-  const { key, cell } = readEntry(reader, '', refs);
-  return [key, cell];
+  return readEntry(reader, '', refs);
 }
 
 function readWriter(reader: CborReader): string {

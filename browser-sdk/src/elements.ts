@@ -1,9 +1,8 @@
-import { type Block, readBlock, writeBlock } from './block-codec.ts';
+import { type Block, readBlock, readMapName, writeBlock } from './block-codec.ts';
 import type { CborReader } from './cbor-reader.ts';
 import type { CborWriter } from './cbor-writer.ts';
 import { DIGEST_BYTES } from './digest.ts';
 import { malformed, WIRE_CODES, type WireCode } from './error.ts';
-import { isReadName } from './limits.ts';
 import type { Level, Prefixes } from './message.ts';
 import { PARTITIONS } from './partition.ts';
 import { MS_MAX } from './stamp.ts';
@@ -54,14 +53,7 @@ export const partition: Element<number> = between(0, PARTITIONS - 1);
 export const depth: Element<number> = between(0, DEPTH_MAX);
 export const level: Element<Level> = between(1, 3);
 
-export const map: Element<string> = {
-  write: text.write,
-  read: (reader) => {
-    const name = reader.text();
-    if (!isReadName(name, reader.limits)) throw malformed('no map name');
-    return name;
-  },
-};
+export const map: Element<string> = { write: text.write, read: readMapName };
 
 export const code: Element<WireCode> = {
   write: text.write,
@@ -172,12 +164,7 @@ export function list<T>(element: Element<T>): Element<readonly T[]> {
       writer.array(value.length);
       for (const item of value) element.write(writer, item);
     },
-    read: (reader) => {
-      const items: T[] = [];
-      const length = reader.array();
-      for (let i = 0; i < length; i++) items.push(element.read(reader));
-      return items;
-    },
+    read: (reader) => Array.from({ length: reader.array() }, () => element.read(reader)),
   };
 }
 

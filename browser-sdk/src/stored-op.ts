@@ -28,7 +28,7 @@ export function storedOf(op: PendingOp): StoredOp {
 export function pendingOf(stored: StoredOp, id: number): PendingOp | Rejection {
   const { writer } = stored;
   try {
-    const [, cell] = decodeCanonical(new CborReader(stored.cell, KEPT_LIMITS));
+    const { cell } = decodeCanonical(new CborReader(stored.cell, KEPT_LIMITS));
     const server: Deferred<ServerResult> = new Deferred();
     return {
       by: 0,

@@ -130,7 +130,7 @@ describe('cells', () => {
   it.each(vectors<Vector>('cells'))('$name', ({ key, cell: json, canonicalHex, digestHex }) => {
     const cell = cellFrom(json);
     expect(hex(encodeCanonical(key, cell))).toBe(canonicalHex);
-    const [decodedKey, decoded] = decodeCanonical(new CborReader(unhex(canonicalHex)));
+    const { key: decodedKey, cell: decoded } = decodeCanonical(new CborReader(unhex(canonicalHex)));
     expect(decodedKey).toBe(key);
     expect(hex(encodeCanonical(key, decoded))).toBe(canonicalHex);
     expect(hex(digestsOf([[key, decoded]], 0))).toBe(digestHex);

@@ -70,7 +70,7 @@ function isFrameFaithful(bytes: Uint8Array): boolean {
 }
 
 function isCellFaithful(bytes: Uint8Array): boolean {
-  const [key, cell] = decodeCanonical(new CborReader(bytes));
+  const { key, cell } = decodeCanonical(new CborReader(bytes));
   return isUsable(cell) && isStable(key, cell);
 }
 
@@ -82,7 +82,7 @@ function isUsable(cell: Cell): boolean {
 
 function isStable(key: string, cell: Cell): boolean {
   const bytes = encodeCanonical(key, cell);
-  const [, again] = decodeCanonical(new CborReader(bytes));
+  const { cell: again } = decodeCanonical(new CborReader(bytes));
   return hex(encodeCanonical(key, again)) === hex(bytes);
 }
 

@@ -56,7 +56,7 @@ const decodingIsTheInverseOfEncoding: Law = ({ merge, encode }, numRuns) => {
   const law = fc.property(states, ([a, b]) => {
     const cell = merge(a, b);
     const reader = new CborReader(encode(cell));
-    const [key, decoded] = decodeCanonical(reader);
+    const { key, cell: decoded } = decodeCanonical(reader);
     checkEnd(reader);
     expect(key).toBe('k');
     expect(bytes(decoded)).toBe(bytes(cell));

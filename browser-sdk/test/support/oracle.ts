@@ -75,7 +75,7 @@ function nextFrontier(random: Random, wallMs: number, times: readonly number[]):
 }
 
 function stored(cell: Cell): Cell {
-  return decodeCanonical(new CborReader(encodeCanonical(KEY, cell)))[1];
+  return decodeCanonical(new CborReader(encodeCanonical(KEY, cell))).cell;
 }
 
 function frameOf(entries: readonly (readonly [key: string, cell: Cell])[]): Uint8Array {
