@@ -88,14 +88,6 @@ describe('a client that is to forget', () => {
     expect(peer.operations).toEqual([]);
   });
 
-  it('does not keep the page busy with many writes of one key', { timeout: 10_000 }, async () => {
-    const client = openOfflineTab();
-    const likes = client.getCounters('likes');
-    for (let i = 0; i < 10_000; i++) likes.add('a');
-    await client.forget();
-    expect(likes.get('a')).toBe(0);
-  });
-
   it('forgets also what it could not open', async () => {
     const before = openOfflineTab();
     await before.getMap('numbers').set('a', 1).local;

@@ -132,6 +132,15 @@ describe('what waits for the server is not merged anew', () => {
     },
   );
 
+  it('for each write that is forgotten', async () => {
+    const client = openOfflineTab();
+    const likes = client.getCounters('likes');
+    for (const _ of NUMBERS) likes.add('a');
+    await client.forget();
+    expect(likes.get('a')).toBe(0);
+    expect(callsOf(merge)).toBeLessThan(10 * WRITES);
+  });
+
   it('for each write that the server took before its map was opened', async () => {
     const before = openOfflineTab();
     await type(before.getMap('notes')).local;

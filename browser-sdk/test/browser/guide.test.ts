@@ -84,7 +84,7 @@ async function add(page: Page, todo: string): Promise<void> {
 
 it('the app of the guide compiles', async () => {
   const tsc = promisify(execFile)(`${PACKAGE}node_modules/.bin/tsc`, ['-p', APP]);
-  await tsc.catch(({ stdout }) => expect(stdout).toBe(''));
+  await tsc.catch(({ message, stdout }) => expect.unreachable(`${message}${stdout}`));
 });
 
 it('the app of the guide shows two people what the other one does', async () => {

@@ -245,7 +245,14 @@ describe('the node', () => {
   });
 
   it('takes 20,000 offline writes in a few frames', async () => {
-    const client = connect();
+    let frames = 0;
+    class Counting extends WebSocket {
+      override send(frame: Uint8Array): void {
+        if (decodeFrame(frame).some(({ type }) => type === 'OPS')) frames++;
+        super.send(frame);
+      }
+    }
+    const client = connect({ WebSocket: Counting as typeof WebSocket });
     client.connection.pause();
     const name = freshMap();
     const map = client.getMap<Todo>(name);
@@ -255,6 +262,7 @@ describe('the node', () => {
     const other = connect().getMap<Todo>(name);
     await other.synced;
     expect(other.size).toBe(20_000);
+    expect(frames).toBeLessThan(100);
   });
 
   it('reads an entry as absent when its time is over', async () => {
