@@ -101,8 +101,9 @@ export class IndexedDbStore implements Store {
     return keys.filter((key) => key.endsWith(` ${this.#name}`));
   }
 
-  #leftKey([first]: readonly StoredOp[]): string {
-    return `${first?.writer} ${first?.id} ${this.#name}`;
+  /** By all of them: one that is stored again may be the first of two batches. */
+  #leftKey(ops: readonly StoredOp[]): string {
+    return `${ops[0]?.writer} ${ops.map((op) => op.id)} ${this.#name}`;
   }
 
   /** First it stores what pages have left: done later, that could bring back an operation which has been stamped anew and sent. */
