@@ -347,6 +347,16 @@ final class Raft implements AutoCloseable {
 
     /** Has a request take its place among all others, if this node is the leader. */
     CompletionStage<LockAnswer> submit(LockRequest request) {
+        try {
+            // Ratis looks only later, when this node may have come to lead: by then the time is one from before its
+            // term, and ahead of it.
+            return isLeader() ? append(request) : CompletableFuture.completedFuture(new LockAnswer.Elsewhere(leader()));
+        } catch (IOException e) {
+            return CompletableFuture.completedFuture(new LockAnswer.Unknown(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private CompletionStage<LockAnswer> append(LockRequest request) throws IOException {
         byte[] entry = new LockEntry(request, machine.nowMs(), System.currentTimeMillis()).toBytes();
         ByteString bytes = UnsafeByteOperations.unsafeWrap(entry);
         RaftClientRequest raft = RaftClientRequest.newBuilder()
@@ -357,13 +367,9 @@ final class Raft implements AutoCloseable {
                 .setMessage(Message.valueOf(bytes))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
-        try {
-            return server.submitClientRequestAsync(raft)
-                    .thenApply(Raft::answer)
-                    .exceptionally(failure -> new LockAnswer.Unknown(String.valueOf(failure.getMessage())));
-        } catch (IOException e) {
-            return CompletableFuture.completedFuture(new LockAnswer.Unknown(String.valueOf(e.getMessage())));
-        }
+        return server.submitClientRequestAsync(raft)
+                .thenApply(Raft::answer)
+                .exceptionally(failure -> new LockAnswer.Unknown(String.valueOf(failure.getMessage())));
     }
 
     private static LockAnswer answer(RaftClientReply reply) {

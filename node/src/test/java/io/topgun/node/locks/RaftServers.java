@@ -45,6 +45,9 @@ abstract class RaftServers {
     /** What has passed beyond what the test takes. */
     final AtomicLong passedNanos = new AtomicLong();
 
+    /** Those that have asked a server for the time. */
+    final Set<Thread> clockReaders = ConcurrentHashMap.newKeySet();
+
     Set<Long> voters = Set.of(1L, 2L, 3L);
     /** Of those that are started from now on. */
     int electionMs = 200;
@@ -110,9 +113,14 @@ abstract class RaftServers {
             }
             return remotely(() -> way.ask(there, kind, request));
         };
-        RaftPace pace = new RaftPace(() -> System.nanoTime() + passedNanos.get(), electionMs, SNAPSHOT_EVERY);
+        RaftPace pace = new RaftPace(this::elapsedNanos, electionMs, SNAPSHOT_EVERY);
         Standing group = new Standing(GROUP, voters, false, false);
         running.put(store, Raft.start(disk(store), store, group, peers, pace));
+    }
+
+    private long elapsedNanos() {
+        clockReaders.add(Thread.currentThread());
+        return System.nanoTime() + passedNanos.get();
     }
 
     /** As between nodes: who asks can be interrupted, and who answers notices nothing of that. */

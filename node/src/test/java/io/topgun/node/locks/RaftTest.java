@@ -115,6 +115,18 @@ class RaftTest extends RaftServers {
         assertInstanceOf(LockAnswer.Held.class, ask(new LockRequest.Acquire("lock 2", "bob", 30_000, false)));
     }
 
+    /** Elected before Ratis looks at the request, it would end leases by all the time in which nothing was asked. */
+    @Test
+    void shouldGiveARequestNoTimeWhileItDoesNotLead() throws Exception {
+        start(1);
+        clockReaders.clear();
+
+        LockAnswer answer = askOnce(server(1), new LockRequest.Release("a", "ada"));
+
+        assertEquals(new LockAnswer.Elsewhere(0), answer);
+        assertFalse(clockReaders.contains(Thread.currentThread()));
+    }
+
     /** If that fails at once, Ratis has the leader take no request any more. */
     @Test
     void shouldTakeItForANoWhenOneThatHasEndedIsToLead() throws Exception {
