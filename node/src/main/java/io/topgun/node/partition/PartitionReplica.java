@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -162,16 +161,8 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         this.pace = new SnapshotPace(settings.snapshotEveryEvents(partition), settings.snapshotEveryBytes(partition));
         this.presence = new Presence(partition, ports, settings.inboxOpsMax(), context.getSelf());
         this.selected = new SelectedChanges(ports.selections());
-        this.replicator = new Replicator(partition, settings.replication(), ports, NodeClock::awakeMs, asker());
-    }
-
-    private Repair.Asker asker() {
-        AtomicLong tags = new AtomicLong();
-        return new Repair.Asker(
-                tags::incrementAndGet,
-                settings.replication().shipmentBytes(),
-                context.messageAdapter(Roots.class, Replication.RootsTold::new),
-                context.messageAdapter(ReadReply.class, Replication.CellsTold::new));
+        Repair.Asker asker = Repair.Asker.of(context, settings.replication().shipmentBytes());
+        this.replicator = new Replicator(partition, settings.replication(), ports, NodeClock::awakeMs, asker);
     }
 
     @Override
@@ -356,7 +347,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
                     state.saved(done.getSnapshotMetadata().sequenceNr());
                 })
                 .onSignal(PreRestart.instance(), this::leave)
-                .onSignal(PostStop.instance(), this::leave)
+                .onSignal(PostStop.instance(), this::onEnded)
                 .build();
     }
 
@@ -374,6 +365,12 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         }
         presence.enter();
         replicator.recovered(state, presence::tell);
+    }
+
+    /** The next run will not know what is unpublished, and may be live so soon that other nodes take it for this one. */
+    private void onEnded(PartitionState state) {
+        leave(state);
+        selected.inDoubt(partition, publishedSeq + 1, unpublished).forEach(ports.publish());
     }
 
     private void leave(PartitionState state) {

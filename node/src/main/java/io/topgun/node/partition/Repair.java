@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +48,16 @@ final class Repair {
      * @param tags a new one for each question
      * @param bytesMax of an answer, about
      */
-    record Asker(LongSupplier tags, int bytesMax, ActorRef<Roots> rootsTo, ActorRef<ReadReply> replyTo) {}
+    record Asker(LongSupplier tags, int bytesMax, ActorRef<Roots> rootsTo, ActorRef<ReadReply> replyTo) {
+        /** With the answers going to a replica. */
+        static Asker of(ActorContext<PartitionReplica.Command> replica, int bytesMax) {
+            return new Asker(
+                    new AtomicLong()::incrementAndGet,
+                    bytesMax,
+                    replica.messageAdapter(Roots.class, Replication.RootsTold::new),
+                    replica.messageAdapter(ReadReply.class, Replication.CellsTold::new));
+        }
+    }
 
     /** An entry's place. */
     record Address(String map, String key) {}

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What the events of a replica change in selections that are read: known only while an event is applied, told once it is published. */
 final class SelectedChanges {
@@ -118,6 +119,22 @@ final class SelectedChanges {
         }
         untold.clear(); // of events that the journal has not kept
         return changes;
+    }
+
+    /**
+     * What tells the subscribers to read again what events have changed that the journal may have kept or not.
+     *
+     * @param seq of the first one
+     */
+    List<Change> inDoubt(int partition, long seq, List<Event> events) {
+        Set<String> names = new HashSet<>();
+        untold.values().forEach(told -> names.addAll(told.names));
+        Set<String> maps = new HashSet<>();
+        events.forEach(event -> event.entries().forEach(entry -> maps.add(entry.map())));
+        return Stream.of(names, maps)
+                .filter(some -> !some.isEmpty())
+                .<Change>map(some -> new Change.Omitted(partition, seq, some))
+                .toList();
     }
 
     /**

@@ -26,7 +26,9 @@ final class FaultyJournal extends AbstractActor {
         /** The store never sees it. */
         REFUSED,
         /** The store has it, and it is reported as failed all the same. */
-        REPORTED
+        REPORTED,
+        /** The store has it, and nothing is reported. */
+        UNANSWERED
     }
 
     @Override
@@ -50,6 +52,10 @@ final class FaultyJournal extends AbstractActor {
                         fail(write, event);
                     }
                 }
+            }
+            case UNANSWERED -> {
+                ActorRef nobody = getContext().getSystem().deadLetters();
+                journal.tell(new WriteMessages(write.messages(), nobody, write.actorInstanceId()), self());
             }
             case REPORTED -> {
                 ActorRef misreport = getContext().actorOf(Props.create(Misreport.class, () -> new Misreport(write)));
