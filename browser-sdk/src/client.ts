@@ -307,6 +307,8 @@ export class TopGunClient implements Client {
     this.#connection.reached(welcome.nodeId);
     this.#subscriptions.goLive(this.#limits);
     this.#sender.goLive(welcome);
+    // The next page would stamp anew the record of a write that a later one has covered, and so behind that.
+    if (this.#clock.isRewound) void this.#checkpoints.save();
     this.#adopt();
     if (this.#ack && this.#ack > welcome.highestLevel) {
       // No error: the next node that joins may end it.

@@ -49,6 +49,11 @@ export class HybridClock {
     return this.#ms;
   }
 
+  /** The greatest ms that a server has, behind which it never goes back. */
+  get seenMs(): number {
+    return this.#seenMs;
+  }
+
   /** The corrected wall clock, which may be set while there is no contact: then at least what has passed since the last one counts. */
   nowMs(): number {
     const leastMs = performance.now() + this.#monotonicOffsetMs;

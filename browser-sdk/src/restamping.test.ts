@@ -70,7 +70,48 @@ describe('a server whose clock stepped back', () => {
   });
 });
 
+describe('a node whose clock is behind that of the one before', () => {
+  it('is sent under their stamps what that has taken and what came before, and the rest behind', async () => {
+    const bench = new Bench(new MemoryStore(), 3);
+    bench.wallMs += 90_000;
+    await bench.live();
+    for (const value of ['unanswered', 'taken']) {
+      bench.write('a', value);
+      await settle();
+    }
+    const before = bench.sent.map(({ cell }) => cell);
+    bench.sent.shift();
+    bench.accept(2);
+    bench.sender.goOffline();
+    bench.wallMs++;
+    bench.write('a', 'last');
+    await bench.live(NOW);
+    const sent = bench.sent.map(({ cell }) => cell);
+    expect(sent).toEqual(expect.arrayContaining(before));
+    expect(sent.reduce(merge)).toMatchObject({ value: 'last' });
+  });
+});
+
 describe('a clock that jumps ahead', () => {
+  it('comes back though a touch was taken meanwhile', async () => {
+    const bench = new Bench(new MemoryStore());
+    await bench.live();
+    const entry = valueCell(bench.clock.next(), 1, { expiresMs: 0, idleMs: HOUR, touchedMs: NOW });
+    bench.wallMs += HOUR;
+    const stamp = bench.clock.next();
+    const cell = touchDelta(entry, stamp.ms) as Cell;
+    bench.sender.touch(
+      { id: bench.sender.nextId(), map: 'm', key: 'a', cell, stamp, by: 0 },
+      bench.replica,
+    );
+    await settle();
+    bench.accept(2);
+    bench.write('b');
+    await settle();
+    await bench.refuseSent('FUTURE_STAMP', NOW);
+    expect(bench.sent).toMatchObject([{ cell: { ms: NOW } }]);
+  });
+
   it('keeps the order of writes that are refused in several answers', async () => {
     const bench = new Bench(new MemoryStore());
     await bench.live();

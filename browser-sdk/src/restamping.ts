@@ -26,7 +26,8 @@ export function restampAll(
       (stamp) => stamp,
       () => limitMs,
     );
-  const future = movable(ops, limitMs);
+  // No new stamp is earlier than what a server has: one up to there would only overtake others.
+  const future = movable(ops, Math.max(limitMs, clock.seenMs));
   if (future.length === 0 && clock.highWaterMs <= limitMs) return touches;
   clock.rewind();
   const moving = new Set(future);

@@ -293,7 +293,11 @@ export class Sender {
   }
 
   #accepted(ops: readonly PendingOp[], level: Level): void {
-    for (const op of ops) op.isTaken = true;
+    for (const op of ops) {
+      op.isTaken = true;
+      // A touch that adds nothing is taken whatever its time.
+      if (!op.isQuiet) this.#settings.clock.observe(op.stamp.ms, op.stamp.counter);
+    }
     if (ops.length > 0 && level > this.#highestLevel) {
       // As in a cluster that a second node has joined: it may have now what was taken below the level wanted.
       this.#highestLevel = level;
@@ -334,8 +338,7 @@ export class Sender {
   }
 
   #finish(op: PendingOp, result: ServerResult): void {
-    if (result.ok) this.#settings.clock.observe(op.stamp.ms, op.stamp.counter);
-    else if (op.isQuiet && result.code === 'FORBIDDEN') this.#readOnly.add(entryOf(op));
+    if (!result.ok && op.isQuiet && result.code === 'FORBIDDEN') this.#readOnly.add(entryOf(op));
     this.#drop(op, result.ok);
     op.settleServer(result);
     if (result.ok || op.isQuiet) return;

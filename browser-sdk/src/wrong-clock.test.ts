@@ -42,6 +42,20 @@ describe('a clock that is wrong', () => {
     );
   });
 
+  it('leaves the next page no write that a later one has covered', async () => {
+    const storage = new MemoryStore();
+    const client = connect({ storage, now: () => Date.now() + HOUR });
+    client.connection.pause();
+    const numbers = client.getMap<number>('numbers');
+    numbers.set('n', 1);
+    const write = numbers.set('n', 2);
+    await write.local;
+    client.connection.resume();
+    await write.server;
+    const [writer] = await storage.writers();
+    expect(await storage.readOps(writer as string)).toHaveLength(1);
+  });
+
   it('is corrected when the server says so', async () => {
     const client = connect({ now: () => Date.now() + HOUR });
     peer.serverMs = () => Date.now() + HOUR;

@@ -56,6 +56,11 @@ final class ClientClock {
         return Stamp.msOf(clock.last());
     }
 
+    /** Of the greatest stamp that a server has, behind which it never goes back. */
+    long seenMs() {
+        return Stamp.msOf(seen);
+    }
+
     Stamp next() {
         Stamp stamp = clock.next();
         while (taken.contains(stamp.time())) {

@@ -16,7 +16,9 @@ final class Restamping {
      * taken them; and tags and shares, which count again under another name, as long as any server may have them. Gives whether cells may
      * have changed.
      */
-    static boolean ofFuture(Collection<PendingOp> all, ClientClock clock, long limitMs) {
+    static boolean ofFuture(Collection<PendingOp> all, ClientClock clock, long allowedMs) {
+        // No new stamp is earlier than what a server has: one up to there would only overtake others.
+        long limitMs = Math.max(allowedMs, clock.seenMs());
         List<PendingOp> future = inOrder(all, op -> isFuture(op, limitMs));
         if (future.isEmpty() && clock.lastMs() <= limitMs) {
             return false;

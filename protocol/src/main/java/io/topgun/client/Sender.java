@@ -279,6 +279,7 @@ final class Sender {
     /** A server has it, and with it the one before that it goes on from, which may be in the same frame. */
     private void take(PendingOp op) {
         op.taken = Taken.YES;
+        clock.observe(op.cell());
         op.takeOver().ifPresent(contained -> {
             outbox.replace(contained);
             contained.replica.map().lift(contained.key, contained);
@@ -314,7 +315,6 @@ final class Sender {
     }
 
     private void confirm(List<PendingOp> ops, Level reached) {
-        ops.forEach(op -> clock.observe(op.cell()));
         ops.forEach(op -> op.replica.map().confirm(op.key, op, op.isOverruled));
         refresh(ops.stream().filter(op -> op.isOverruled).toList());
         ops.forEach(op -> op.settle(turns, result -> result.complete(reached)));

@@ -194,6 +194,28 @@ class WrongClockTest {
                 Optional.of("second"), last(List.of(first.delta(), connect().getFirst())));
     }
 
+    /** Under a later stamp it would outdo what others have written since; under an earlier one, what follows would lose to its first copy. */
+    @Test
+    void shouldKeepTheStampOfWhatANodeWithALaterClockHasTaken() {
+        wallMs = SERVER_MS + 90_000;
+        sender.goLive(new Message.Welcome(3, wallMs, "n", 271, Level.REPLICATED, Level.PERSISTED, Limits.defaults()));
+        set("unanswered");
+        set("taken");
+        List<Op> before = nextOps();
+        sender.onAck(
+                new Message.Ack(
+                        Level.PERSISTED, List.of(new Run(before.getLast().id(), 1)), List.of(), wallMs),
+                0);
+        sender.goOffline();
+        wallMs++;
+        set("last");
+
+        List<Cell> sent = connect();
+
+        assertTrue(sent.containsAll(before.stream().map(Op::delta).toList()));
+        assertEquals(Optional.of("last"), last(sent));
+    }
+
     @Test
     void shouldWriteBehindWhatWasMovedWhereTheClockWasBehind() {
         wallMs = SERVER_MS - HOUR_MS;
