@@ -75,6 +75,16 @@ describe('the position of a selection', () => {
     expect([seq(), replica.size]).toEqual([10, 0]);
   });
 
+  it('stays that of a repair behind a chunk that knows nothing of what that has brought', () => {
+    const place = { subId: 1, map: NAME, partition, depth: 0 };
+    const digests = new Uint8Array(8).fill(1);
+    subscriptions.handle({ type: 'DIGEST', ...place, ref: 0, seq: 9, digests });
+    const block = blockOf([{ map: NAME, key: KEY, cell: RUNNING }]);
+    subscriptions.handle({ type: 'BUCKETS', ...place, buckets: [0], block });
+    endChunks(11);
+    expect([seq(), replica.size]).toEqual([9, 1]);
+  });
+
   it('goes back to a change that brings an entry behind a later chunk', () => {
     endChunks(11);
     tell(9);

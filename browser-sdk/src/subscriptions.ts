@@ -219,11 +219,10 @@ export class Subscriptions {
     const subscription = this.#subscriptions.get(subId);
     if (!subscription) return;
     subscription.isSent = true;
-    const { replica, repairs } = subscription;
     // What nothing was sent of is as it was left, and its store as it is now.
     for (const { storeId, incarnation } of this.#stores.values()) {
-      replica.slices.forEach(({ position, isCaughtUp }, partition) => {
-        if (isCaughtUp || position?.storeId !== storeId || repairs.has(partition)) return;
+      subscription.replica.slices.forEach(({ position }, partition) => {
+        if (position?.storeId !== storeId) return;
         reach(subscription, partition, { storeId, incarnation, seq: position.seq });
       });
     }
@@ -316,10 +315,10 @@ export class Subscriptions {
   }
 }
 
-/** All up to the position is there, unless it is being repaired. */
+/** All up to the position is there, unless it is being repaired, or was: chunks would pass what a repair has brought, and has left since. */
 function reach({ replica, repairs }: Subscription, partition: number, position: Position): void {
   const slice = replica.slices[partition] as Slice;
-  if (repairs.has(partition)) return;
+  if (slice.isCaughtUp || repairs.has(partition)) return;
   // A position alone is not worth a rewrite of the slice; the first one is.
   if (!slice.position) replica.dirty[partition] = true;
   slice.position = position;

@@ -176,7 +176,9 @@ final class Subscriptions {
             merge(chunk.partition(), chunk.entries(), position);
             if (!chunk.more()) {
                 slice.prune(frontierMs);
-                if (!subscription.repairs.containsKey(chunk.partition())) {
+                // Behind a repair it may hold more than these chunks have brought, and they would pass what has left
+                // since.
+                if (!subscription.repairs.containsKey(chunk.partition()) && !slice.isCaughtUp()) {
                     slice.reach(position);
                 }
             }

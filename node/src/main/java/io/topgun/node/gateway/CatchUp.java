@@ -32,7 +32,7 @@ final class CatchUp {
     private final long subId;
     private final Set<String> maps;
     private final Map<Integer, Position> positions;
-    private final Cursor withoutPosition;
+    private final boolean mayHaveCells;
     private final BitSet done = new BitSet(Partitions.COUNT);
     /** Partitions that got another source meanwhile: the whole session compares those, so they are not read for this subscription. */
     private final BitSet compared = new BitSet(Partitions.COUNT);
@@ -51,13 +51,13 @@ final class CatchUp {
      * A subscription of which nothing was read.
      *
      * @param positions the client's position of each partition it has state of
-     * @param mayHaveCells whether it may get cells that it did not know of when it stated them, which a read from the start would leave there
+     * @param mayHaveCells whether it may get cells that it did not know of when it stated them, which a read from them, or from the start, would leave there
      */
     CatchUp(long subId, Set<String> maps, Map<Integer, Position> positions, boolean mayHaveCells) {
         this.subId = subId;
         this.maps = MapSet.copyOf(maps);
         this.positions = positions;
-        this.withoutPosition = mayHaveCells ? Cursor.NOWHERE : Cursor.START;
+        this.mayHaveCells = mayHaveCells;
         this.peekBytesMin = PEEK_BYTES_MIN
                 + maps.stream()
                         .mapToLong(map -> PEEK_BYTES_PER_MAP + map.length())
@@ -108,9 +108,12 @@ final class CatchUp {
 
     /** From where a partition is read, by what the client has of it. */
     Cursor start(int partition, Source source, Grid grid) {
+        if (mayHaveCells) {
+            return Cursor.NOWHERE;
+        }
         Position position = positions.get(partition);
         if (position == null) {
-            return withoutPosition;
+            return Cursor.START;
         }
         return isAt(partition, position, source, grid) ? Cursor.at(position.seq()) : Cursor.NOWHERE;
     }

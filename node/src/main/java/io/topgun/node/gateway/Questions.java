@@ -5,6 +5,7 @@ import io.topgun.node.partition.PartitionReplica;
 import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Message;
 import io.topgun.protocol.Prefixes;
+import io.topgun.protocol.Selection;
 import java.nio.CharBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -39,14 +40,24 @@ final class Questions {
             return this instanceof Behind behind && !behind.from().equals(Cursor.NOWHERE);
         }
 
-        /** What a slow socket made us let go, or another source brings; the client stands at the change {@code clientSeq}. */
-        record Behind(Set<String> maps, Cursor from, long clientSeq) implements Purpose {
+        /**
+         * What a slow socket made us let go, or another source brings; the client stands at the change {@code clientSeq}.
+         *
+         * @param laterTag of the first subscription that begins behind the question, and may not have been told a change that the answer lacks
+         */
+        record Behind(Set<String> maps, Cursor from, long clientSeq, long laterTag) implements Purpose {
+            public Behind {
+                // One may have been opened since the first chunk, and its client has a position behind each.
+                from = maps.stream().anyMatch(Selection::isName) ? Cursor.at(from.seq()) : from;
+            }
+
             /** Among what was let go there may have been a FRONTIER: who is cut off in front of it states no position behind it. */
             Behind after(ReadReply.Chunk chunk) {
                 return new Behind(
                         maps,
                         chunk.next(),
-                        chunk.frontierMs() > 0 ? clientSeq : chunk.next().seq());
+                        chunk.frontierMs() > 0 ? clientSeq : chunk.next().seq(),
+                        laterTag);
             }
 
             List<Message> toMessages(ReadReply.Chunk chunk, int ref) {

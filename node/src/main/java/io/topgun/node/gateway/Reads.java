@@ -195,7 +195,7 @@ final class Reads {
             onChunkBehind(behind, chunk, ref);
         } else if (reply instanceof ReadReply.Digests digests) {
             subscriptions.with(digests.map()).stream()
-                    .filter(subId -> !waitingForHub.containsKey(tag(subId)))
+                    .filter(subId -> tag(subId) < behind.laterTag() && !waitingForHub.containsKey(tag(subId)))
                     .forEach(subId -> outbox.add(CatchUp.toMessage(subId, digests, ref)));
             if (done) {
                 readAgainDone(reply.partition());
@@ -389,7 +389,7 @@ final class Reads {
         if (maps.isEmpty()) {
             readAgainDone(partition);
         } else {
-            ask(new Question(partition, new Purpose.Behind(maps, from, clientSeq), periods));
+            ask(new Question(partition, new Purpose.Behind(maps, from, clientSeq, nextTag), periods));
         }
     }
 

@@ -3,7 +3,9 @@ package io.topgun.node.gateway;
 import static io.topgun.node.gateway.Step.Move.ACKNOWLEDGE;
 import static io.topgun.node.gateway.Step.Move.AGE;
 import static io.topgun.node.gateway.Step.Move.ANSWER;
+import static io.topgun.node.gateway.Step.Move.ANSWER_SLOW;
 import static io.topgun.node.gateway.Step.Move.ARRIVE;
+import static io.topgun.node.gateway.Step.Move.DELIVER;
 import static io.topgun.node.gateway.Step.Move.FLOW;
 import static io.topgun.node.gateway.Step.Move.POLL;
 import static io.topgun.node.gateway.Step.Move.RECONNECT;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -143,6 +146,10 @@ class ConvergenceLawsTest {
         new History(0, List.of(steps)).check();
     }
 
+    private static List<Step> times(int count, Step... steps) {
+        return Collections.nCopies(count, steps).stream().flatMap(Stream::of).toList();
+    }
+
     private static Step write(Edit edit) {
         return new Step.Write(0, 0, edit, 0);
     }
@@ -211,6 +218,39 @@ class ConvergenceLawsTest {
                 SETTLE,
                 RECONNECT,
                 SWITCH);
+    }
+
+    @Test
+    void shouldNotKeepInASelectionThatIsOpenedAgainWhatItsChunkHadOvertaken() {
+        List<Step> steps = new ArrayList<>(List.of(OPEN_SELECTION, FLOW, write(Edit.SET_SELECTED), write(Edit.LEAVE)));
+        steps.addAll(List.of(ANSWER_SLOW, ANSWER, ARRIVE, DELIVER, new Step.Tell(1)));
+        steps.addAll(List.of(OPEN_SELECTION, new Step.Toggle(1, true), DELIVER, SEND));
+        new History(0, steps).check();
+    }
+
+    @Test
+    void shouldNotPassWhatLeavesASelectionThatIsOpenedWhileItsMapIsReadAgain() {
+        List<Step> steps = new ArrayList<>(List.of(OPEN_MAP, write(Edit.SET_SELECTED), SETTLE));
+        IntStream.range(2, 22)
+                .forEach(key -> steps.add(new Step.Write(0, key, Edit.SET_OTHER, 0))); // the outbox overflows
+        steps.addAll(List.of(new Step.Tell(99), POLL, ANSWER, ARRIVE));
+        steps.addAll(List.of(OPEN_SELECTION, FLOW, ANSWER, ANSWER, ARRIVE, ARRIVE, FLOW));
+        steps.addAll(List.of(write(Edit.LEAVE), Move.FILL_LINK));
+        steps.addAll(times(8, ANSWER, ARRIVE, FLOW));
+        steps.add(RECONNECT);
+        new History(0, steps).check();
+    }
+
+    @Test
+    void shouldNotPassWhatLeavesASelectionThatIsRepairedBeforeItsLastChunk() {
+        List<Step> steps = new ArrayList<>(List.of(OPEN_SELECTION, FLOW, ANSWER_SLOW));
+        steps.addAll(times(20, write(Edit.SET_SELECTED)));
+        steps.addAll(List.of(new Step.Write(0, 1, Edit.SET_OTHER, 0), new Step.Tell(99)));
+        steps.addAll(List.of(ANSWER, ARRIVE, ANSWER, ARRIVE, FLOW, SEND, ANSWER, ANSWER, Move.OVERTAKE, FLOW));
+        steps.add(write(Edit.LEAVE));
+        steps.addAll(times(30, ARRIVE, ANSWER, DELIVER));
+        steps.add(RECONNECT);
+        new History(70, steps).check();
     }
 
     @Test

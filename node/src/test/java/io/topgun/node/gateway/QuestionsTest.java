@@ -17,7 +17,7 @@ class QuestionsTest {
     void shouldHoldNoComparisonForASelectionThatIsOpenedAgain() {
         Questions questions = new Questions(0);
         Set<String> maps = Set.of("m");
-        questions.ask(new Question(3, new Purpose.Behind(maps, Cursor.NOWHERE, -1)));
+        questions.ask(new Question(3, new Purpose.Behind(maps, Cursor.NOWHERE, -1, 0)));
         questions.holdBehind(maps);
         assertEquals(Optional.empty(), questions.takeHeld(any -> true));
     }
@@ -26,7 +26,7 @@ class QuestionsTest {
     @Test
     void shouldWaitLongerEachTimeForWhatIsAskedAgain() {
         Questions questions = new Questions(0);
-        questions.ask(new Question(3, new Purpose.Behind(Set.of("m"), Cursor.at(7), 7)));
+        questions.ask(new Question(3, new Purpose.Behind(Set.of("m"), Cursor.at(7), 7, 0)));
         List<Integer> periods = new ArrayList<>();
         for (int period = 1; period <= 60; period++) {
             for (Question again : questions.giveUpOld(partition -> 0)) {

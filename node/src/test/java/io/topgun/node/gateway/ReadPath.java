@@ -187,6 +187,7 @@ final class ReadPath {
             case Move.AGE -> age();
             case Move.ANSWER_SLOW -> answerEmpty(SLOW_PARTITION);
             case Move.POLL -> poll();
+            case Move.DELIVER -> deliver();
             case Move.SEND -> send();
             case Move.FILL_LINK -> peer.fillLink();
             case Move.DRAIN_LINK -> peer.drainLink();
@@ -194,7 +195,8 @@ final class ReadPath {
             case Move.RECONNECT -> peer = connect();
             case Move.FLOW -> {
                 send();
-                flow();
+                tell(Integer.MAX_VALUE);
+                deliver();
             }
             case Move.SETTLE -> settle();
         }
@@ -281,13 +283,10 @@ final class ReadPath {
     }
 
     private void answer() {
-        peer.asked.stream()
-                .filter(one -> one.partition() == PARTITION)
-                .findFirst()
-                .ifPresent(first -> {
-                    peer.asked.remove(first);
-                    answers.add(replicas.get(first.source().ref()).answer(first.question()));
-                });
+        Optional<SessionPeer.Asked> first =
+                peer.asked.stream().filter(one -> one.partition() == PARTITION).findFirst();
+        first.ifPresent(peer.asked::remove);
+        first.ifPresent(one -> answers.add(replicas.get(one.source().ref()).answer(one.question())));
     }
 
     /** Of the partitions from this one on. */
@@ -331,8 +330,7 @@ final class ReadPath {
         }
     }
 
-    private void flow() {
-        tell(Integer.MAX_VALUE);
+    private void deliver() {
         while (poll()) {}
     }
 
@@ -341,7 +339,8 @@ final class ReadPath {
         do {
             answer();
             run(Move.ARRIVE);
-            flow();
+            tell(Integer.MAX_VALUE);
+            deliver();
         } while (!answers.isEmpty() || isAsked(PARTITION));
     }
 

@@ -13,6 +13,7 @@ import io.topgun.node.partition.ReadReply;
 import io.topgun.protocol.Message;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,20 @@ class SessionOrderTest {
         peer.session.askAgain();
         peer.session.askAgain();
         assertEquals(1, peer.asked.size(), "it is waited for longer than the first time");
+    }
+
+    /** By them the client would take itself to be caught up, and changes would move its position past one that it was not told. */
+    @Test
+    void shouldNotGiveAMapThatIsOpenedAgainDigestsFromBefore() {
+        peer.switchTo(0, Optional.of(SessionPeer.other(1)));
+        PartitionReplica.Read before =
+                (PartitionReplica.Read) peer.asked.removeFirst().question();
+        peer.receive(new Message.Unsubscribe(1));
+        peer.subscribe(2, List.of("m"), Map.of());
+        peer.session.onRead(new ReadReply.Digests(before.tag(), 0, "m", 8, 0, 8, new long[1], 0));
+        assertEquals(
+                List.of(),
+                peer.pollAll().stream().filter(Message.Digest.class::isInstance).toList());
     }
 
     @Test

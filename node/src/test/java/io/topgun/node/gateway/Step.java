@@ -41,6 +41,8 @@ sealed interface Step {
         ANSWER_SLOW,
         /** A message reaches the client. */
         POLL,
+        /** So do all that the session has for it; the hub tells nothing meanwhile. */
+        DELIVER,
         /** What the client has sent reaches the session. */
         SEND,
         /** The socket takes no more for now. */
