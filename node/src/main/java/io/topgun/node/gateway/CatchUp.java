@@ -32,7 +32,7 @@ final class CatchUp {
     private final long subId;
     private final Set<String> maps;
     private final Map<Integer, Position> positions;
-    private final boolean mayHaveCells;
+    private final BitSet mayHaveCells;
     private final BitSet done = new BitSet(Partitions.COUNT);
     /** Partitions that got another source meanwhile: the whole session compares those, so they are not read for this subscription. */
     private final BitSet compared = new BitSet(Partitions.COUNT);
@@ -51,9 +51,9 @@ final class CatchUp {
      * A subscription of which nothing was read.
      *
      * @param positions the client's position of each partition it has state of
-     * @param mayHaveCells whether it may get cells that it did not know of when it stated them, which a read from them, or from the start, would leave there
+     * @param mayHaveCells the partitions of which it may get cells that it did not know of when it stated them, which a read from them, or from the start, would leave there
      */
-    CatchUp(long subId, Set<String> maps, Map<Integer, Position> positions, boolean mayHaveCells) {
+    CatchUp(long subId, Set<String> maps, Map<Integer, Position> positions, BitSet mayHaveCells) {
         this.subId = subId;
         this.maps = MapSet.copyOf(maps);
         this.positions = positions;
@@ -108,7 +108,7 @@ final class CatchUp {
 
     /** From where a partition is read, by what the client has of it. */
     Cursor start(int partition, Source source, Grid grid) {
-        if (mayHaveCells) {
+        if (mayHaveCells.get(partition)) {
             return Cursor.NOWHERE;
         }
         Position position = positions.get(partition);

@@ -70,7 +70,7 @@ final class Reads {
     long begin(long subId, Set<String> wanted, Map<Integer, Position> positions) {
         long tag = nextTag++;
         tags.put(subId, tag);
-        waitingForHub.put(tag, new CatchUp(subId, wanted, positions, subscriptions.haveEnded(wanted)));
+        waitingForHub.put(tag, new CatchUp(subId, wanted, positions, subscriptions.lingering(wanted)));
         return tag;
     }
 
@@ -90,10 +90,7 @@ final class Reads {
         readOn();
     }
 
-    /**
-     * Some partitions are read from elsewhere. What was asked of them is void. Where the client got anything of the source before, a
-     * position says nothing of the one there is now, so the maps of all subscriptions are compared.
-     */
+    /** Some partitions are read from elsewhere: what was asked of them is void, and all maps are compared of which the client has got anything. */
     void onSources(SourceTable now, BitSet changed) {
         sources = now;
         List<Question> again = questions.giveUp(changed).reversed();
@@ -213,6 +210,7 @@ final class Reads {
             return;
         }
         behind.toMessages(chunk, ref).forEach(outbox::add);
+        subscriptions.pass(partition);
         if (chunk.more()) {
             questions.hold(new Question(partition, behind.after(chunk)));
         } else {

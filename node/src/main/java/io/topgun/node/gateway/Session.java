@@ -327,11 +327,13 @@ final class Session {
         Set<String> maps = subscriptions.told();
         if (maps.containsAll(frame.maps()) && frame.isOf(sources)) {
             outbox.add(frame);
+            subscriptions.pass(frame);
         } else {
             for (SharedDelta delta : frame.deltas()) {
                 Change change = delta.change();
                 if (delta.isOf(sources) && (change.maps().isEmpty() || change.concerns(maps))) {
                     outbox.add(delta);
+                    subscriptions.pass(change.partition());
                 }
             }
         }

@@ -1,7 +1,9 @@
 package io.topgun.node.gateway;
 
+import io.topgun.node.hub.SharedFrame;
 import io.topgun.protocol.Selection;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -31,6 +33,9 @@ final class Subscriptions {
     private final Set<String> toldView = Collections.unmodifiableSet(told);
     /** The last selections that were told and are no more, as many as may end at once. */
     private final LinkedHashSet<String> ended = new LinkedHashSet<>();
+
+    /** The partitions of which changes were passed on while there was a selection. */
+    private final BitSet passed = new BitSet(0);
 
     private int mapCount;
     private int selectionCount;
@@ -78,9 +83,23 @@ final class Subscriptions {
         return isNewSelection;
     }
 
-    /** Whether changes of one of these selections may be on their way to the client still, from before it ended. */
-    boolean haveEnded(Set<String> maps) {
-        return maps.stream().anyMatch(ended::contains);
+    /** A change of a partition is passed on. */
+    void pass(int partition) {
+        if (selectionCount > 0) {
+            passed.set(partition);
+        }
+    }
+
+    /** All of a frame is. */
+    void pass(SharedFrame frame) {
+        if (selectionCount > 0) {
+            frame.addPartitionsTo(passed);
+        }
+    }
+
+    /** The partitions in which changes of one of these selections may be on their way to the client still, from before it ended. */
+    BitSet lingering(Set<String> maps) {
+        return maps.stream().anyMatch(ended::contains) ? (BitSet) passed.clone() : new BitSet(0);
     }
 
     /** The subscriptions that a map is in. */

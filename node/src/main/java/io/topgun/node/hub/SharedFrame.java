@@ -54,10 +54,15 @@ public final class SharedFrame {
         this.omits = isAnyOmitted;
     }
 
+    /** Adds to a set the partitions that it has changes of. */
+    public void addPartitionsTo(BitSet all) {
+        all.or(partitions);
+    }
+
     /** How many partitions some frames have changes of. */
     public static int partitionCount(Iterable<SharedFrame> frames) {
         BitSet all = new BitSet(Partitions.COUNT);
-        frames.forEach(frame -> all.or(frame.partitions));
+        frames.forEach(frame -> frame.addPartitionsTo(all));
         return all.cardinality();
     }
 

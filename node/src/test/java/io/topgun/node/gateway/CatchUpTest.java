@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.topgun.crdt.Partitions;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class CatchUpTest {
     @Test
     void shouldReadEveryPartitionOnce() {
-        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), false);
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), new BitSet());
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             assertEquals(partition, catchUp.next());
             assertFalse(catchUp.isDone());
@@ -24,7 +25,7 @@ class CatchUpTest {
 
     @Test
     void shouldLeaveAPartitionThatIsComparedToTheComparison() {
-        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), false);
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(), new BitSet());
         catchUp.onCompared(0);
         assertEquals(0, catchUp.next(), "the comparison began before this subscription");
         catchUp.compare(1);

@@ -30,6 +30,7 @@ import io.topgun.protocol.Op;
 import io.topgun.protocol.Position;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,8 @@ class NodeGridTest {
     }
 
     private Cursor start(Position position, int ref) {
-        return new CatchUp(1, Set.of("m"), Map.of(PARTITION, position), false).start(PARTITION, source(ref), grid);
+        return new CatchUp(1, Set.of("m"), Map.of(PARTITION, position), new BitSet())
+                .start(PARTITION, source(ref), grid);
     }
 
     private Source source(int ref) {
@@ -124,7 +126,7 @@ class NodeGridTest {
 
     @Test
     void shouldCompareWhatTheClientMayHaveGivenUp() {
-        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(0, new Position(77, 3, 5)), false);
+        CatchUp catchUp = new CatchUp(1, Set.of("m"), Map.of(0, new Position(77, 3, 5)), new BitSet());
         catchUp.forgetPosition(0);
         catchUp.forgetPosition(1);
         assertEquals(Cursor.NOWHERE, catchUp.start(0, source(0), grid));

@@ -12,6 +12,7 @@ import io.topgun.node.partition.Cursor;
 import io.topgun.node.partition.PartitionReplica;
 import io.topgun.protocol.Entry;
 import io.topgun.protocol.Message;
+import io.topgun.protocol.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -136,14 +137,31 @@ class SessionSelectionsTest {
     /** What was on its way then reaches a client that has opened it anew, and has said that it has nothing. */
     @Test
     void shouldCompareOneThatIsOpenedAgain() {
+        startJob();
+        peer.pollAll();
         peer.receive(new Message.Unsubscribe(1));
         peer.subscribe(2, List.of(NEW), Map.of());
         peer.tellInterest(waitingForHub.getFirst());
         assertEquals(Cursor.NOWHERE, firstRead().from());
     }
 
+    /** As each time that a page shows it again: a comparison would search all of the map. */
+    @Test
+    void shouldResumeOneThatIsOpenedAgainWhereNothingWasToldOfIt() {
+        peer.session.onChanges(frame(change(1, 9, entry(NEW, "job", 1))));
+        peer.pollAll();
+        peer.receive(new Message.Unsubscribe(1));
+        Position at = new Position(SessionPeer.STORE, SessionPeer.INCARNATION, 11);
+        peer.subscribe(2, List.of(NEW), Map.of(0, at, 1, at));
+        peer.tellInterest(waitingForHub.getFirst());
+        assertEquals(Cursor.at(11), firstRead().from());
+        assertEquals(Cursor.NOWHERE, firstRead().from());
+    }
+
     @Test
     void shouldReadAnotherOneFromTheStart() {
+        startJob();
+        peer.pollAll();
         peer.receive(new Message.Unsubscribe(1));
         peer.subscribe(2, List.of(RUNNING), Map.of());
         peer.tellInterest(waitingForHub.getFirst());
