@@ -32,8 +32,10 @@ export class IndexedDbStore implements Store {
   #isForgotten = false;
   /** Tells of a `forget` to a tab whose connection the browser has closed, which `versionchange` does not reach; a busy one learns of that only later. */
   #channel: BroadcastChannel | undefined;
-  /** What is being stored and not left in another way. */
-  readonly #storing: Set<readonly StoredOp[]> = new Set();
+  /** What is being stored and not left in another way, by the key that it would be left under. */
+  readonly #storing: Map<string, readonly StoredOp[]> = new Map();
+  /** Puts those keys in order, as a write may be stored anew with a later batch. All have as many digits. */
+  #batch = Date.now();
   /** That of the last checkpoint; it may be over. */
   #saving: IDBTransaction | undefined;
   #outboxWithinMs = ANSWER_WITHIN_MS;
@@ -49,7 +51,8 @@ export class IndexedDbStore implements Store {
   }
 
   async append(ops: readonly StoredOp[]): Promise<void> {
-    this.#storing.add(ops);
+    const key = `${this.#batch++} ${ops[0]?.writer} ${this.#name}`;
+    this.#storing.set(key, ops);
     try {
       const transaction = write(await this.#connect(), [OUTBOX], 'strict');
       const outbox = transaction.objectStore(OUTBOX);
@@ -61,9 +64,9 @@ export class IndexedDbStore implements Store {
       await this.#hurry(answer);
       await stored;
       // The page is still there, or there again.
-      if (!this.#storing.has(ops)) localStorage.removeItem(this.#leftKey(ops));
+      if (!this.#storing.has(key)) localStorage.removeItem(key);
     } finally {
-      this.#storing.delete(ops);
+      this.#storing.delete(key);
     }
   }
 
@@ -84,10 +87,10 @@ export class IndexedDbStore implements Store {
   /** A transaction that waits for another one is lost with its page: what it holds is left where other pages find it. */
   leave(): void {
     if (this.#isForgotten) return;
-    for (const ops of this.#storing) {
-      this.#storing.delete(ops);
+    for (const [key, ops] of this.#storing) {
+      this.#storing.delete(key);
       try {
-        localStorage.setItem(this.#leftKey(ops), JSON.stringify(ops, withoutBytes));
+        localStorage.setItem(key, JSON.stringify(ops, withoutBytes));
       } catch {
         // There may be room for the next ones.
       }
@@ -98,12 +101,7 @@ export class IndexedDbStore implements Store {
 
   #leftKeys(): string[] {
     const keys = Object.keys(globalThis.window?.localStorage ?? {});
-    return keys.filter((key) => key.endsWith(` ${this.#name}`));
-  }
-
-  /** By all of them: one that is stored again may be the first of two batches. */
-  #leftKey(ops: readonly StoredOp[]): string {
-    return `${ops[0]?.writer} ${ops.map((op) => op.id)} ${this.#name}`;
+    return keys.filter((key) => key.endsWith(` ${this.#name}`)).sort();
   }
 
   /** First it stores what pages have left: done later, that could bring back an operation which has been stamped anew and sent. */

@@ -63,22 +63,26 @@ describe('a page that goes while it stores a write', () => {
     await store.open();
     const storing = store.append([op]);
     store.leave();
-    expect(Object.keys(kept)).toEqual(['w 7 back']);
+    expect(Object.keys(kept)).toEqual([expect.stringMatching(/ back$/)]);
     await storing;
     expect(Object.keys(kept)).toEqual([]);
     await store.close();
   });
 
-  it('leaves all of two batches that begin with the same write', async () => {
+  it('leaves all of two batches that begin with the same write, and that as it is in the later one', async () => {
     const store = new IndexedDbStore('twice');
     await store.open();
-    const ops = [op, { ...op, id: 8 }, { ...op, id: 9 }] as const;
-    const storing = Promise.all([store.append([op, ops[1]]), store.append([op, ops[2]])]);
+    const ops = [
+      { ...op, cell: Uint8Array.of(1) },
+      { ...op, id: 8 },
+      { ...op, id: 9 },
+    ] as const;
+    const storing = Promise.all([store.append([op, ops[1]]), store.append([ops[0], ops[2]])]);
     store.leave();
-    const left = { ...kept };
+    const left = Object.entries(kept).reverse(); // a browser has an order of its own
     await storing;
     // As if they had not got there.
-    Object.assign(kept, left);
+    Object.assign(kept, Object.fromEntries(left));
     await store.commit({ slices: [], settled: ops, clockMs: 0 });
     await store.writers();
     expect(await store.readOps('w')).toEqual(ops);
@@ -96,7 +100,7 @@ describe('a page that goes while it stores a write', () => {
     const large = { ...op, id: 6, cell: new Uint8Array(100) };
     const storing = Promise.all([store.append([large]), store.append([op])]);
     store.leave();
-    expect(Object.keys(kept).filter((key) => key.endsWith('narrow'))).toEqual(['w 7 narrow']);
+    expect(Object.values(kept)).toContainEqual(expect.stringContaining('"id":7'));
     await storing;
     await store.close();
   });
@@ -125,7 +129,7 @@ describe('a page that goes while it stores a write', () => {
     store.leave();
     expect(abort).toHaveBeenCalledOnce();
     abort.mockRestore();
-    expect(Object.keys(kept)).toEqual(['w 7 committing']);
+    expect(Object.keys(kept)).toEqual([expect.stringMatching(/ committing$/)]);
     await Promise.all([saving, storing]);
     await store.close();
   });
@@ -140,7 +144,7 @@ describe('a page that goes while it stores a write', () => {
     Object.assign(kept, left);
     await Promise.all([store.close(), other.close()]);
     await store.forget();
-    expect(Object.keys(kept)).toEqual(['w 7 other']);
+    expect(Object.keys(kept)).toEqual([expect.stringMatching(/ other$/)]);
   });
 
   it('keeps no later one from its store, though what it left has no room there or is broken', async () => {
