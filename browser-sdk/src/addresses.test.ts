@@ -62,7 +62,7 @@ describe('the addresses', () => {
   ])('without TLS are ignored when %s', (_, own, isPageSecure) => {
     const addresses = new Addresses(own, isPageSecure);
     addresses.tell(['http://b', 'https://c']);
-    expect(addresses.ignored).toEqual([B]);
+    expect(addresses.ignored).toBe(B);
     expect(round(addresses)).toEqual([own[0], 'wss://c/sync']);
   });
 });

@@ -5,11 +5,13 @@ const TOLD_MAX = 100;
 
 /** Where a client can connect to: first what the application configured, then what a server told. */
 export class Addresses {
+  /** The first that was told and cannot be used, because it is without TLS. */
+  ignored: string | undefined;
+
   readonly #own: readonly string[];
   readonly #isSecure: boolean;
   readonly #random: () => number;
   #told: readonly string[] = [];
-  #ignored: readonly string[] = [];
   /** Since the last that proved good, or since all were tried. */
   readonly #tried: Set<string> = new Set();
   #current: string;
@@ -29,11 +31,6 @@ export class Addresses {
     return this.#current;
   }
 
-  /** Those that were told and cannot be used, because they are without TLS. */
-  get ignored(): readonly string[] {
-    return this.#ignored;
-  }
-
   /** Whether it was told of two other nodes, which may write to two disks without the current one. */
   get hasTwoOthers(): boolean {
     return this.#told.filter((url) => url !== this.#current).length > 1;
@@ -46,10 +43,11 @@ export class Addresses {
   /** Takes the place of all that was told before. */
   tell(urls: readonly string[]): void {
     const told = urls.slice(0, TOLD_MAX).flatMap(socketUrlOrNone);
-    this.#ignored = told.filter((url) => this.#isSecure && !isSecure(url));
+    const isUsable = (url: string): boolean => !this.#isSecure || isSecure(url);
+    this.ignored = told.find((url) => !isUsable(url));
     // In an order of its own, or all the clients of a node that dies would go to the same one.
     this.#told = told
-      .filter((url) => !this.#ignored.includes(url))
+      .filter(isUsable)
       .map((url): [number, string] => [this.#random(), url])
       .sort(([a], [b]) => a - b)
       .map(([, url]) => url);

@@ -156,6 +156,7 @@ export class TopGunClient implements Client {
       otherTabs: this.#otherTabs,
       send,
       settled: (op) => this.#checkpoints.settle(op),
+      restamped: () => void this.#checkpoints.save(),
       rejected,
       changed: () => this.#notices.touchOutbox(),
       onError: (error) => this.#connection.failOutbox(error),
@@ -246,7 +247,6 @@ export class TopGunClient implements Client {
     const waiting = this.#writes.close();
     clearTimeout(this.#adoptTimer);
     this.#notices.close();
-    this.#subscriptions.close();
     await this.#storage.store;
     await waiting;
     await this.#sender.saved(true);
@@ -307,8 +307,6 @@ export class TopGunClient implements Client {
     this.#connection.reached(welcome.nodeId);
     this.#subscriptions.goLive(this.#limits);
     this.#sender.goLive(welcome);
-    // The next page would stamp anew the record of a write that a later one has covered, and so behind that.
-    if (this.#clock.isRewound) void this.#checkpoints.save();
     this.#adopt();
     if (this.#ack && this.#ack > welcome.highestLevel) {
       // No error: the next node that joins may end it.

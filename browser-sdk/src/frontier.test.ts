@@ -142,7 +142,7 @@ describe('the frontier of a partition', () => {
       for (const message of next) subscriptions.handle(message);
     }
     expect([one.slices[PARTITION]?.isCaughtUp, one.get(KEY)]).toEqual([true, 1]);
-    subscriptions.close();
+    subscriptions.goOffline();
   });
 
   it('is taken at once, so that a removal hides no object that comes next', () => {

@@ -140,7 +140,7 @@ export class Link {
   /** Turns to the next address, and gives when. */
   #goOn(): number {
     if (this.#addresses.next()) return Math.random() * HOP_JITTER_MS;
-    const [ignored] = this.#addresses.ignored;
+    const { ignored } = this.#addresses;
     if (ignored) this.#listener.onError(invalidOption(`${ignored} lacks TLS`));
     return backOffMs(this.#attempt++, Math.random());
   }

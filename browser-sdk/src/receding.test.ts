@@ -37,7 +37,7 @@ beforeEach(() => {
 });
 
 afterEach(() => {
-  subscriptions.close();
+  subscriptions.goOffline();
   vi.useRealTimers();
 });
 

@@ -382,6 +382,7 @@ export class Sender {
     this.#isAhead = this.#awaited > 0 && clock.highWaterMs > limitMs;
     if (this.#isAhead) return;
     const moved = restampAll([...this.outbox.all()], clock, limitMs);
+    if (moved[0]) this.#settings.restamped();
     this.#recut(moved.filter((op) => !isOrphan(op)));
     for (const op of moved.filter(isOrphan)) this.#finish(op, STALE);
   }

@@ -87,7 +87,7 @@ class World {
     this.#reload();
     this.#connectTo(this.#slice.position);
     await this.#settle();
-    this.#subscriptions.close();
+    this.#subscriptions.goOffline();
   }
 
   get #slice(): Slice {
@@ -181,7 +181,7 @@ class World {
 
   #reload(): void {
     this.#session?.end();
-    this.#subscriptions.close();
+    this.#subscriptions.goOffline();
     this.#session = undefined;
     [this.#client, this.#subscriptions] = this.#load();
   }

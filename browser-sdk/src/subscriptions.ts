@@ -115,10 +115,6 @@ export class Subscriptions {
     }
   }
 
-  close(): void {
-    this.#receding.pause();
-  }
-
   handle(message: Message | Unknown): void {
     if ('block' in message) {
       this.#clock.observe(message.block.newestMs, message.block.newestCounter);
