@@ -210,7 +210,6 @@ final class Reads {
             return;
         }
         behind.toMessages(chunk, ref).forEach(outbox::add);
-        subscriptions.pass(partition);
         if (chunk.more()) {
             questions.hold(new Question(partition, behind.after(chunk)));
         } else {
@@ -384,6 +383,9 @@ final class Reads {
 
     private void askBehind(int partition, Cursor from, long clientSeq, int periods) {
         Set<String> maps = MapSet.copyOf(subscriptions.told()); // those that there are by now
+        if (!from.equals(Cursor.NOWHERE)) {
+            subscriptions.pass(partition); // now: the answer is passed on whatever ends meanwhile
+        }
         if (maps.isEmpty()) {
             readAgainDone(partition);
         } else {

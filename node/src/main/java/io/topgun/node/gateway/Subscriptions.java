@@ -34,7 +34,7 @@ final class Subscriptions {
     /** The last selections that were told and are no more, as many as may end at once. */
     private final LinkedHashSet<String> ended = new LinkedHashSet<>();
 
-    /** The partitions of which changes were passed on while there was a selection. */
+    /** The partitions of which changes were passed on, or read again, while there was a selection. */
     private final BitSet passed = new BitSet(0);
 
     private int mapCount;

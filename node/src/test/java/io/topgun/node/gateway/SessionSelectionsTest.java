@@ -145,6 +145,22 @@ class SessionSelectionsTest {
         assertEquals(Cursor.NOWHERE, firstRead().from());
     }
 
+    @Test
+    void shouldCompareItWhereItWasBeingReadAgainThoughNoChangeOfItWasTold() {
+        peer.receive(new Message.Unsubscribe(1));
+        peer.told = peer::tellInterest;
+        peer.subscribed(2, "jobs");
+        peer.session.onChanges(frame(change(0, 9, entry("jobs", "job", 1))));
+        peer.subscribe(3, List.of(RUNNING), Map.of());
+        peer.receive(new Message.Unsubscribe(3));
+        peer.asked.forEach(one -> peer.session.onRead(
+                SessionPeer.chunk((PartitionReplica.Read) one.question(), one.partition(), 9, List.of())));
+        peer.asked.clear();
+        peer.pollAll();
+        peer.subscribe(4, List.of(RUNNING), Map.of());
+        assertEquals(Cursor.NOWHERE, firstRead().from());
+    }
+
     /** As each time that a page shows it again: a comparison would search all of the map. */
     @Test
     void shouldResumeOneThatIsOpenedAgainWhereNothingWasToldOfIt() {
