@@ -50,8 +50,10 @@ export class IndexedDbStore implements Store {
     return (await inTime(this.#read<number | undefined>(META, (meta) => meta.get(CLOCK)))) ?? 0;
   }
 
-  async append(ops: readonly StoredOp[]): Promise<void> {
-    const key = `${this.#batch++} ${ops[0]?.writer} ${this.#name}`;
+  async append(
+    ops: readonly StoredOp[],
+    key = `${this.#batch++} ${ops[0]?.writer} ${this.#name}`,
+  ): Promise<void> {
     this.#storing.set(key, ops);
     try {
       const transaction = write(await this.#connect(), [OUTBOX], 'strict');
@@ -108,7 +110,7 @@ export class IndexedDbStore implements Store {
   async writers(): Promise<readonly string[]> {
     for (const key of this.#leftKeys()) {
       try {
-        await this.append(JSON.parse(localStorage.getItem(key) ?? '[]', withBytes));
+        await this.append(JSON.parse(localStorage.getItem(key) ?? '[]', withBytes), key);
       } catch (error) {
         // What has no room may have it the next time; what is broken never will.
         if (!/^(Syntax|Type|Data)Error$/.test((error as Error).name)) continue;

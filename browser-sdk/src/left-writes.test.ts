@@ -89,6 +89,18 @@ describe('a page that goes while it stores a write', () => {
     await store.close();
   });
 
+  it('leaves in its place what an earlier page has left', async () => {
+    const text = JSON.stringify([{ ...op, cell: [...op.cell] }]);
+    kept.setItem('1 w again', text);
+    const store = new IndexedDbStore('again');
+    await store.open();
+    const storing = store.writers();
+    store.leave();
+    expect({ ...kept }).toEqual({ '1 w again': text });
+    await storing;
+    await store.close();
+  });
+
   it('leaves what there is room for', async () => {
     const store = new IndexedDbStore('narrow');
     await store.open();
