@@ -85,6 +85,14 @@ describe('the position of a selection', () => {
     expect([seq(), replica.size]).toEqual([9, 1]);
   });
 
+  it('is none behind a chunk that goes on from one which it has left since', () => {
+    endChunks(11);
+    connect('00000000000000a1');
+    tell(9);
+    endChunks(12);
+    expect(seq()).toBeUndefined();
+  });
+
   it('goes back to a change that brings an entry behind a later chunk', () => {
     endChunks(11);
     tell(9);

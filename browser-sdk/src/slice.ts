@@ -8,6 +8,8 @@ export class Slice {
   position: Position | null = null;
   /** Everything behind the position has come on this connection, so deltas may move it. */
   isCaughtUp = false;
+  /** Whether the position went back on this connection, which chunks that go on from the stated one do not know. */
+  hasGoneBack = false;
   /** This client has written to it: another replica than the one that is read may have taken that. */
   hasOwnWrites = false;
   /** The frontier at which it was pruned last. */

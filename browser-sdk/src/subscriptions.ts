@@ -109,7 +109,7 @@ export class Subscriptions {
       const { replica, repairs } = subscription;
       for (const repair of repairs.values()) repair.cancel();
       repairs.clear();
-      for (const slice of replica.slices) slice.isCaughtUp = false;
+      for (const slice of replica.slices) slice.isCaughtUp = slice.hasGoneBack = false;
       replica.setStatus('local', replica.error);
       subscription.isSent = false;
     }
@@ -168,9 +168,9 @@ export class Subscriptions {
     const position = this.#position(message);
     // Also before, or what was removed and forgotten would outrank what is there now as another kind.
     replica.prune(partition, frontierMs);
-    const slice = replica.slices[partition];
+    const slice = replica.slices[partition] as Slice;
     // What came of a selection before this may have left it, and the news of that be still to come.
-    const isInDoubt = !!replica.part && slice?.position === null && slice.cells.size > 0;
+    const isInDoubt = replica.part && (!slice.position || slice.hasGoneBack) && slice.cells.size;
     this.#merge(partition, block, position);
     if (!more) {
       replica.prune(partition, frontierMs);
@@ -297,6 +297,7 @@ export class Subscriptions {
         // What comes of a selection behind a later chunk may have left it by then.
         if (replica?.part && slice?.position && isBefore(position, slice.position)) {
           slice.position = position;
+          slice.hasGoneBack = true;
         }
       }
       replica?.confirm(partition, entry.key, entry.cell);

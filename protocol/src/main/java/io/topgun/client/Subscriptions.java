@@ -171,8 +171,9 @@ final class Subscriptions {
             // Also before, or what was removed and forgotten would outrank what is there now as another kind.
             slice.prune(frontierMs);
             // What came of a selection before this may have left it, and the news of that be still to come.
-            boolean isInDoubt =
-                    subscription.replica.isSelection() && slice.position().isEmpty() && slice.size() > 0;
+            boolean isInDoubt = subscription.replica.isSelection()
+                    && (slice.position().isEmpty() || slice.hasGoneBack())
+                    && slice.size() > 0;
             merge(chunk.partition(), chunk.entries(), position);
             if (!chunk.more()) {
                 slice.prune(frontierMs);

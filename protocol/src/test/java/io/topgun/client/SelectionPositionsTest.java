@@ -79,6 +79,16 @@ class SelectionPositionsTest {
         assertEquals(Optional.of(10L), seq());
     }
 
+    /** The next node forwards what the one before was ahead of, and reads from the position that it was told. */
+    @Test
+    void shouldHaveNoneBehindAChunkThatGoesOnFromAPositionWhichItHasLeftSince() {
+        endChunks(11);
+        subscriptions.goOffline();
+        tell(9, RUNNING);
+        endChunks(12);
+        assertEquals(Optional.empty(), seq());
+    }
+
     @Test
     void shouldGoBackToAChangeThatBringsAnEntryBehindALaterChunk() {
         endChunks(11);

@@ -33,6 +33,7 @@ public final class Slice {
 
     private boolean repairing;
     private boolean caughtUp;
+    private boolean hasGoneBack;
     private boolean hasOwnWrites;
     /** The frontier at which it was pruned last. */
     private long prunedMs;
@@ -103,6 +104,7 @@ public final class Slice {
     /** Live changes leave the position where it is, as after the end of a connection. */
     public void fallBehind() {
         caughtUp = false;
+        hasGoneBack = false;
     }
 
     /** Begins with what another one had, which changes no more. */
@@ -115,6 +117,12 @@ public final class Slice {
     /** Its position is an earlier one, or none, until live changes move it on. */
     public void goBackTo(Optional<Position> earlier) {
         position = earlier;
+        hasGoneBack = true;
+    }
+
+    /** Whether it has on this connection, which chunks that go on from the stated position do not know. */
+    public boolean hasGoneBack() {
+        return hasGoneBack;
     }
 
     /** What the position said no longer holds. */
