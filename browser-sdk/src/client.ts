@@ -140,13 +140,13 @@ export class TopGunClient implements Client {
       keepsCells: () => this.#storage.isLasting,
       limits,
       replicasOf,
+      onError: (error?: TopGunError) => this.#connection.failStorage(error),
     };
     this.#checkpoints = new Checkpoints({
       ...common,
       replicas: () => this.#maps.all(),
       isLive: () => this.#link.state === 'live',
       onSaved: (ops) => this.#otherTabs.onSaved(ops),
-      onError: (error) => this.#connection.failStorage(error),
     });
     this.#subscriptions = new Subscriptions(this.#clock, send);
     this.#otherTabs = new OtherTabs(common);
@@ -156,7 +156,7 @@ export class TopGunClient implements Client {
       otherTabs: this.#otherTabs,
       send,
       settled: (op) => this.#checkpoints.settle(op),
-      restamped: () => void this.#checkpoints.save(),
+      recut: () => void this.#checkpoints.save(),
       rejected,
       changed: () => this.#notices.touchOutbox(),
       onError: (error) => this.#connection.failOutbox(error),
@@ -171,7 +171,6 @@ export class TopGunClient implements Client {
       checkpoints: this.#checkpoints,
       adopted: () => this.#adopted,
       touched: (replica) => this.#notices.touch(replica),
-      onError: (error) => this.#connection.failStorage(error),
     });
     this.outbox = this.#makeOutbox();
     this.#listenToPage('addEventListener');

@@ -17,8 +17,8 @@ function run(events: readonly ConnectionEvent[]): [ConnectionState, Model] {
   let state: ConnectionState = 'closed';
   const model: Model = { hasSocket: false, isWaiting: false, inFlight: false, wanted: 'closed' };
   for (const event of events) {
-    const cell: Transition | 'ignore' = TABLE[state][event];
-    if (cell === 'ignore') continue;
+    const cell: Transition | null = TABLE[state][event];
+    if (!cell) continue;
     model.isWaiting = false;
     for (const effect of cell.effects) {
       if (effect === 'openSocket') {
@@ -26,7 +26,6 @@ function run(events: readonly ConnectionEvent[]): [ConnectionState, Model] {
         model.hasSocket = true;
       } else if (effect === 'dropSocket') model.hasSocket = false;
       else if (effect === 'startBackOff') model.isWaiting = true;
-      else if (effect === 'goLive') model.inFlight = true;
       else if (effect === 'unsend') model.inFlight = false;
       else expect(model.hasSocket).toBe(true);
     }
@@ -34,6 +33,7 @@ function run(events: readonly ConnectionEvent[]): [ConnectionState, Model] {
     else if (event === 'pause') model.wanted = 'paused';
     else if (event === 'close') model.wanted = 'closed';
     state = cell.next;
+    model.inFlight ||= state === 'live';
   }
   return [state, model];
 }
@@ -58,7 +58,7 @@ describe('the connection table', () => {
       const path: readonly ConnectionEvent[] = ['open', 'resume', 'retry', 'opened', 'welcome'];
       const end = path.reduce<ConnectionState>((at, event) => {
         const cell = TABLE[at][event];
-        return cell === 'ignore' ? at : cell.next;
+        return cell?.next ?? at;
       }, state);
       expect(end).toBe('live');
     }
@@ -66,7 +66,7 @@ describe('the connection table', () => {
 
   it('closes from every state', () => {
     for (const cells of Object.values(TABLE)) {
-      expect(cells.close === 'ignore' ? 'closed' : cells.close.next).toBe('closed');
+      expect(cells.close?.next ?? 'closed').toBe('closed');
     }
   });
 });

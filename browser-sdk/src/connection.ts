@@ -21,13 +21,7 @@ export type ConnectionEvent =
   | 'resume'
   | 'close';
 
-export type Effect =
-  | 'openSocket'
-  | 'sendHello'
-  | 'goLive'
-  | 'dropSocket'
-  | 'startBackOff'
-  | 'unsend';
+export type Effect = 'openSocket' | 'sendHello' | 'dropSocket' | 'startBackOff' | 'unsend';
 
 export interface Transition {
   readonly next: ConnectionState;
@@ -35,14 +29,14 @@ export interface Transition {
 }
 
 type Table = {
-  readonly [S in ConnectionState]: { readonly [E in ConnectionEvent]: Transition | 'ignore' };
+  readonly [S in ConnectionState]: { readonly [E in ConnectionEvent]: Transition | null };
 };
 
 const connect: Transition = { next: 'connecting', effects: ['openSocket'] };
 const wait: Transition = { next: 'waiting', effects: ['dropSocket', 'startBackOff'] };
 const pause: Transition = { next: 'paused', effects: ['dropSocket'] };
 const close: Transition = { next: 'closed', effects: ['dropSocket'] };
-const ignore = 'ignore';
+const ignore = null;
 
 export const TABLE: Table = {
   closed: {
@@ -70,7 +64,7 @@ export const TABLE: Table = {
   greeting: {
     open: ignore,
     opened: ignore,
-    welcome: { next: 'live', effects: ['goLive'] },
+    welcome: { next: 'live', effects: [] },
     refused: { next: 'failed', effects: ['dropSocket'] },
     lost: wait,
     retry: ignore,

@@ -91,7 +91,7 @@ export class Link {
 
   dispatch(event: ConnectionEvent): void {
     const transition = TABLE[this.#state][event];
-    if (transition === 'ignore') return;
+    if (!transition) return;
     clearTimeout(this.#timer);
     clearTimeout(this.#stableTimer);
     this.#state = transition.next;
@@ -122,7 +122,6 @@ export class Link {
   readonly #effects: Readonly<Record<Effect, () => unknown>> = {
     openSocket: () => this.#openSocket(),
     sendHello: () => this.#greet(),
-    goLive: () => this.#heard(),
     dropSocket: () => this.#dropSocket(),
     startBackOff: () => {
       this.#timer = setTimeout(() => this.dispatch('retry'), this.#goOn());

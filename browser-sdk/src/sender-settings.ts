@@ -22,8 +22,8 @@ export interface SenderSettings {
   readonly send: (messages: readonly Message[]) => void;
   /** The operation is done and its record may go. */
   readonly settled: (op: OpName) => void;
-  /** Those records are to go at once: the next page would stamp a covered write anew, behind the one that covers it. */
-  readonly restamped: () => void;
+  /** An operation was changed. Those records are to go at once: the next page may stamp a covered write anew, behind the one that covers it. */
+  readonly recut: () => void;
   readonly rejected: (write: RejectedWrite) => void;
   readonly changed: () => void;
   /** Called when writes cannot be stored, and with nothing once they are. */

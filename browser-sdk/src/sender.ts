@@ -382,7 +382,6 @@ export class Sender {
     this.#isAhead = this.#awaited > 0 && clock.highWaterMs > limitMs;
     if (this.#isAhead) return;
     const moved = restampAll([...this.outbox.all()], clock, limitMs);
-    if (moved[0]) this.#settings.restamped();
     this.#recut(moved.filter((op) => !isOrphan(op)));
     for (const op of moved.filter(isOrphan)) this.#finish(op, STALE);
   }
@@ -393,6 +392,7 @@ export class Sender {
       this.outbox.hold(op, 'saving');
       op.bytes = encodeCanonical(op.key, op.cell);
       this.#saver.save(op);
+      this.#settings.recut();
     }
     refresh(ops, this.#settings.replicasOf);
   }

@@ -146,7 +146,7 @@ export class CountingBench {
         // Of the others their promise tells.
         if (isAdopted) this.wanted -= this.#adopted.get(item.id) ?? Number.NaN;
       },
-      restamped: () => {},
+      recut: () => {},
       changed: () => {},
       onError: () => {},
     });

@@ -67,7 +67,7 @@ export class Bench {
       },
       settled: (op) => this.settled.push(op.id),
       rejected: ({ item, rejection }) => this.rejected.push(`${item.key} ${rejection.code}`),
-      restamped: () => {},
+      recut: () => {},
       changed: () => {},
       onError: () => {},
     });
