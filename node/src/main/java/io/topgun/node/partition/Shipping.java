@@ -147,8 +147,10 @@ final class Shipping {
         return shipment(from, false, from, false, List.of(), state, own);
     }
 
+    /** One that is not complete counts on changes behind it, too, which a disk that was put back may have lost. */
     private boolean isOfThisLog(LogPosition position, PartitionState state) {
         return position.storeId() == self.storeId()
+                && (position.isComplete() || position.incarnation() == self.incarnation())
                 && lineage.includes(position.incarnation(), position.seq())
                 && position.seq() <= state.seq();
     }
