@@ -22,17 +22,18 @@ class SelectionPositionsTest {
     private static final String NAME = "jobs?{\"state\":\"running\"}";
     private static final String KEY = "job";
     private static final int PARTITION = Partitions.of(KEY);
-    private static final Cell RUNNING = FieldsCell.set(
-            Stamp.of(1, 0, "w"),
-            Life.FOREVER,
-            new String[] {"state"},
-            new CborWriter().text("running").toByteArray());
+    private static final Cell RUNNING = running(1);
 
     private final Receding receding = new Receding(() -> 0);
     private final Subscriptions subscriptions = new Subscriptions(receding);
     private final Replica replica = new OpenMap("jobs", MapKind.VALUES, receding)
             .open(NAME, new ClientClock(() -> 200, () -> 0, "me"), TestTurns.create());
     private long subId;
+
+    private static Cell running(long ms) {
+        byte[] value = new CborWriter().text("running").toByteArray();
+        return FieldsCell.set(Stamp.of(ms, 0, "w"), Life.FOREVER, new String[] {"state"}, value);
+    }
 
     @BeforeEach
     void subscribe() {
@@ -47,6 +48,13 @@ class SelectionPositionsTest {
     /** Without the entry, which has left by then. */
     private void endChunks(long seq) {
         subscriptions.on(new Message.Snapshot(subId, PARTITION, 0, seq, false, List.of(), OptionalLong.empty()));
+    }
+
+    private void repairWhileItComes() {
+        subscriptions.on(
+                new Message.Digest(subId, NAME, PARTITION, 0, 11, 0, Long.BYTES, List.of(1L), OptionalLong.empty()));
+        tell(9, RUNNING);
+        subscriptions.on(new Message.Buckets(subId, NAME, PARTITION, 0, List.of(0), List.of()));
     }
 
     private Optional<Long> seq() {
@@ -70,13 +78,18 @@ class SelectionPositionsTest {
 
     @Test
     void shouldHaveNoneBehindARepairThatMayHaveOvertakenIt() {
-        subscriptions.on(
-                new Message.Digest(subId, NAME, PARTITION, 0, 11, 0, Long.BYTES, List.of(1L), OptionalLong.empty()));
-        tell(9, RUNNING);
-        subscriptions.on(new Message.Buckets(subId, NAME, PARTITION, 0, List.of(0), List.of()));
+        repairWhileItComes();
         assertEquals(Optional.empty(), seq());
         tell(10, FieldsCell.delete(Stamp.of(2, 0, "w")));
         assertEquals(Optional.of(10L), seq());
+    }
+
+    @Test
+    void shouldKeepThatOfAChangeBehindARepairThoughChunksAreStillToCome() {
+        repairWhileItComes();
+        tell(11, running(3));
+        endChunks(12);
+        assertEquals(Optional.of(11L), seq());
     }
 
     /** The next node forwards what the one before was ahead of, and reads from the position that it was told. */

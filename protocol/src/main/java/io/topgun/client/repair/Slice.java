@@ -117,7 +117,7 @@ public final class Slice {
     /** Its position is an earlier one, or none, until live changes move it on. */
     public void goBackTo(Optional<Position> earlier) {
         position = earlier;
-        hasGoneBack = true;
+        hasGoneBack |= earlier.isPresent();
     }
 
     /** Whether it has on this connection, which chunks that go on from the stated position do not know. */
