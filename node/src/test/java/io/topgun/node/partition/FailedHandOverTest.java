@@ -3,7 +3,6 @@ package io.topgun.node.partition;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.topgun.node.clock.ClockSettings;
 import io.topgun.node.clock.NodeClock;
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A replica on the real store whose journal fails once, as while it hands over; the test is its cluster. */
 class FailedHandOverTest implements Directory, Peers {
     private static final int P = 7;
-    private static final String PLUGIN = "faulty-journal";
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final NodeInfo A = node("a", 1, Replicas.NONE);
     private static final NodeInfo B = node("b", 2, Replicas.NONE.with(P, ReplicaState.LIVE));
@@ -90,16 +88,7 @@ class FailedHandOverTest implements Directory, Peers {
     @BeforeEach
     void start(@TempDir Path dir) {
         NodeSettings settings = NodeSettings.load(Optional.empty(), Map.of("topgun.data-dir", dir.toString()));
-        Config faulty = ConfigFactory.parseMap(Map.of(
-                "pekko.actor.provider",
-                "local",
-                "pekko.loglevel",
-                "OFF",
-                "pekko.persistence.journal.plugin",
-                PLUGIN,
-                PLUGIN + ".class",
-                FaultyJournal.class.getName()));
-        kit = ActorTestKit.create("test", faulty.withFallback(settings.config()));
+        kit = FaultyJournal.kit(settings);
         NodeClock clock = new NodeClock(
                 new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(60)), () -> 1_000_000, () -> 0);
         replica = kit.spawn(PartitionReplica.create(
@@ -129,7 +118,7 @@ class FailedHandOverTest implements Directory, Peers {
     /** Has B ship its first change, which the journal refuses. */
     private void shipInVain() {
         Persistence.get(kit.system())
-                .journalFor(PLUGIN, ConfigFactory.empty())
+                .journalFor(FaultyJournal.PLUGIN, ConfigFactory.empty())
                 .tell(FaultyJournal.Fault.REFUSED, Adapter.toClassic(replica));
         byte[] block = BlockCodec.toBytes(List.of(new Entry("m", "of-b", Histories.value(999_000, 2))));
         LogPosition next = new LogPosition(2, 1, Cursor.at(1), true);

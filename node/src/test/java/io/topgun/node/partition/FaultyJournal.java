@@ -1,12 +1,16 @@
 package io.topgun.node.partition;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.topgun.node.settings.NodeSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessageFailure;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessageSuccess;
@@ -17,6 +21,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Journal plugin in front of the RocksDB journal, whose next write fails in the way it was told. */
 final class FaultyJournal extends AbstractActor {
+    static final String PLUGIN = "faulty-journal";
+
     private final ActorRef journal = Persistence.get(getContext().getSystem())
             .journalFor("topgun.persistence.rocksdb.journal", ConfigFactory.empty());
     private final List<Fault> next = new ArrayList<>(1);
@@ -29,6 +35,20 @@ final class FaultyJournal extends AbstractActor {
         REPORTED,
         /** The store has it, and nothing is reported. */
         UNANSWERED
+    }
+
+    /** An actor system without a cluster that has this for its journal. */
+    static ActorTestKit kit(NodeSettings settings) {
+        Config faulty = ConfigFactory.parseMap(Map.of(
+                "pekko.actor.provider",
+                "local",
+                "pekko.loglevel",
+                "OFF",
+                "pekko.persistence.journal.plugin",
+                PLUGIN,
+                PLUGIN + ".class",
+                FaultyJournal.class.getName()));
+        return ActorTestKit.create("test", faulty.withFallback(settings.config()));
     }
 
     @Override

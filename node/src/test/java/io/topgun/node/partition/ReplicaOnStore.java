@@ -3,7 +3,6 @@ package io.topgun.node.partition;
 import static io.topgun.node.partition.Histories.value;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.topgun.crdt.Cell;
 import io.topgun.node.clock.ClockSettings;
@@ -49,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A replica on the real store, behind a {@link FaultyJournal}, in a process that lives on. */
 abstract class ReplicaOnStore {
     static final int PARTITION = 7;
-    private static final String PLUGIN = "faulty-journal";
     static final Duration WAIT = Duration.ofSeconds(20);
 
     final List<Change> published = Collections.synchronizedList(new ArrayList<>());
@@ -73,16 +71,7 @@ abstract class ReplicaOnStore {
     @BeforeEach
     void start() {
         NodeSettings settings = NodeSettings.load(Optional.empty(), Map.of("topgun.data-dir", dir.toString()));
-        Config faulty = ConfigFactory.parseMap(Map.of(
-                "pekko.actor.provider",
-                "local",
-                "pekko.loglevel",
-                "OFF",
-                "pekko.persistence.journal.plugin",
-                PLUGIN,
-                PLUGIN + ".class",
-                FaultyJournal.class.getName()));
-        kit = ActorTestKit.create("test", faulty.withFallback(settings.config()));
+        kit = FaultyJournal.kit(settings);
         clock = new NodeClock(
                 new ClockSettings(Duration.ofSeconds(60), Duration.ofSeconds(60)), wallMs::get, steadyMs::get);
         replicas = new LocalReplicas();
@@ -123,7 +112,9 @@ abstract class ReplicaOnStore {
     }
 
     void failNextWrite(FaultyJournal.Fault fault) {
-        Persistence.get(kit.system()).journalFor(PLUGIN, ConfigFactory.empty()).tell(fault, Adapter.toClassic(replica));
+        Persistence.get(kit.system())
+                .journalFor(FaultyJournal.PLUGIN, ConfigFactory.empty())
+                .tell(fault, Adapter.toClassic(replica));
     }
 
     LocalReplicas.Live live() {
