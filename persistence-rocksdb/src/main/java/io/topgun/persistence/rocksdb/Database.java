@@ -3,6 +3,7 @@ package io.topgun.persistence.rocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.topgun.persistence.rocksdb.RocksStoreException.Reason;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -27,6 +28,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -103,9 +105,18 @@ final class Database implements AutoCloseable {
             Opener scanning = (options, path, families, handles) ->
                     RocksDB.openReadOnly(options.setWalFilter(logs), path, families, handles);
             try (Database tables = new Database(settings, dir, scanning)) {
+                tables.db.getLiveFilesMetaData().forEach(table -> refuseShort(dir, table));
                 return logs.reach(tables.db.getLatestSequenceNumber());
             }
         }
+    }
+
+    /** RocksDB looks at 16 tables when it opens, and at the others when they are read. */
+    private static void refuseShort(Path dir, LiveFileMetaData table) {
+        File file = new File(dir.toFile(), table.fileName());
+        if (file.length() < table.size())
+            throw new RocksStoreException(
+                    Reason.CORRUPT, file + " is missing or cut short, as in a copy that was broken off");
     }
 
     private static boolean exists(Path dir) {

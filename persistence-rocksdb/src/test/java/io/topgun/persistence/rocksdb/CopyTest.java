@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -100,6 +101,40 @@ class CopyTest {
         try (TestStore store = new TestStore(copy)) {
             assertEquals(List.of("a"), store.texts("p"));
         }
+    }
+
+    /** Of so many RocksDB opens some only when it starts. */
+    @Test
+    void shouldNotOpenACopyThatLacksAnyOfManyTablesOrAPartOfOne() throws IOException {
+        Path copy = dir.resolve("copy");
+        int rounds = 10;
+        try (TestStore store = new TestStore(dir.resolve("store"))) {
+            for (int n = 1; n <= rounds; n++) {
+                TestStore.await(store.append("p", n, text(n)));
+                TestStore.await(store.save("p", n, text(n)));
+                store.store().copyTo(n < rounds ? dir.resolve("flushed-" + n) : copy);
+            }
+        }
+        List<Path> tables = StoreFiles.tables(copy);
+        assertTrue(tables.size() >= 2 * rounds, tables.toString());
+        for (Path table : tables) {
+            byte[] whole = Files.readAllBytes(table);
+            Files.delete(table);
+            assertRefusedFor(copy, table);
+            Files.write(table, Arrays.copyOf(whole, whole.length / 2));
+            assertRefusedFor(copy, table);
+            Files.write(table, whole);
+        }
+        try (TestStore store = new TestStore(copy)) {
+            assertGoesOn(store, "p", rounds);
+        }
+    }
+
+    private static void assertRefusedFor(Path copy, Path table) {
+        RocksStoreException refused = assertThrows(RocksStoreException.class, () -> new TestStore(copy).close());
+        assertEquals(Reason.CORRUPT, refused.reason());
+        String told = refused + ": " + refused.getCause();
+        assertTrue(told.contains(table.getFileName().toString()), told);
     }
 
     /** A copy has no log that goes on behind it: it would pass for an earlier one, and lose its later tables. */

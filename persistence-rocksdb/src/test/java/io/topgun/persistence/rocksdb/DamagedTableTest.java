@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -58,13 +57,9 @@ class DamagedTableTest {
         try (TestStore store = new TestStore(dir)) {
             await(store.append("p", 1, text));
         }
-        try (Stream<Path> files = Files.list(dir.resolve("db"))) {
-            for (Path table :
-                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
-                String bytes = Files.readString(table, StandardCharsets.ISO_8859_1);
-                Files.writeString(
-                        table, bytes.replace(text, text.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
-            }
+        for (Path table : StoreFiles.tables(dir)) {
+            String bytes = Files.readString(table, StandardCharsets.ISO_8859_1);
+            Files.writeString(table, bytes.replace(text, text.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
         }
     }
 }

@@ -20,8 +20,16 @@ final class StoreFiles {
     }
 
     static List<Path> logs(Path store) throws IOException {
+        return named(store, ".log");
+    }
+
+    static List<Path> tables(Path store) throws IOException {
+        return named(store, ".sst");
+    }
+
+    private static List<Path> named(Path store, String suffix) throws IOException {
         try (Stream<Path> files = Files.list(store.resolve("db"))) {
-            return files.filter(file -> file.toString().endsWith(".log")).toList();
+            return files.filter(file -> file.toString().endsWith(suffix)).toList();
         }
     }
 
