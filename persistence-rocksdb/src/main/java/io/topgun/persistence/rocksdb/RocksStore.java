@@ -125,8 +125,9 @@ final class RocksStore implements AutoCloseable {
             if (isRestored) deleteForGood(restored);
             return new RocksStore(opening, lock, synced, database, identity);
         } catch (RocksDBException | RocksStoreException | IOException e) {
-            database.close();
-            throw e;
+            try (database) { // what that throws is not to hide the cause
+                throw e;
+            }
         }
     }
 
@@ -273,25 +274,18 @@ final class RocksStore implements AutoCloseable {
         joinCommitter();
         closing = true;
         open.writeLock().lock();
-        try {
+        // A database whose log has failed throws when it is closed.
+        try (lock;
+                synced;
+                writeOptions;
+                database) {
             batch.close();
             if (committer.failure().isEmpty()) database.flush();
-        } catch (RocksDBException e) {
-            throw new RocksStoreException(Reason.IO, "the last flush failed; the log still has all", e);
-        } finally {
-            closeDatabase();
-            open.writeLock().unlock();
-        }
-    }
-
-    private void closeDatabase() {
-        try {
-            database.close();
-            writeOptions.close();
-            synced.close();
-            lock.close();
         } catch (RocksDBException | IOException e) {
-            throw new RocksStoreException(Reason.IO, "the database did not close", e);
+            throw new RocksStoreException(
+                    Reason.IO, "the store did not close well; its log has all that was confirmed", e);
+        } finally {
+            open.writeLock().unlock();
         }
     }
 

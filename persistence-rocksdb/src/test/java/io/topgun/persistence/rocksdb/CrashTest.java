@@ -108,9 +108,12 @@ class CrashTest {
                 if (line.startsWith("failed")) failures++;
                 else note(line, confirmed);
             }
+            assertEquals("IO", out.readLine(), "closing");
+            assertEquals("CLOSED", out.readLine(), "a read behind it");
+            assertAllThereOnce(confirmed);
+        } finally {
+            kill(process);
+            assertTrue(process.waitFor(20, TimeUnit.SECONDS));
         }
-        kill(process);
-        assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-        assertAllThereOnce(confirmed);
     }
 }
