@@ -108,6 +108,9 @@ public final class Seeds {
      */
     public synchronized List<String> order(String self, List<String> told, int waits) {
         Set<String> others = new LinkedHashSet<>(told);
+        if (!greater.isEmpty() && waits == 0) {
+            others.removeAll(kept.keySet()); // who answers first is joined, and those that it has left may be nearer
+        }
         others.addAll(greater.isEmpty() ? kept.keySet() : greater);
         others.remove(self);
         List<String> order = new ArrayList<>();
