@@ -170,9 +170,7 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         Set<Slot> going = placement.surplus(
                 then, moving, partition -> allLive.test(partition) && !unread.contains(partition), ended, movesMax);
         if (going.isEmpty()) {
-            // What is still to be read on a disk gets a slot there, and needs no other one that moves there.
-            IntPredicate isAtRest =
-                    partition -> allLive.test(partition) && now.count(partition, ReplicaState.STORED::equals) == 0;
+            IntPredicate isAtRest = partition -> allLive.test(partition) && !isToBeRead(partition, now);
             Map<Slot, String> moves = placement.moves(then, moving, isAtRest, movesMax);
             planned.putAll(moves);
             going = moves.keySet();
@@ -182,6 +180,12 @@ final class SlotAllocation extends ShardCoordinator.AbstractShardAllocationStrat
         stripe.holds(afterwards(held, moving));
         announce(moving, held, untold);
         return going;
+    }
+
+    /** Whether it is on the disk of a node that stays. It gets a slot there, and needs no other one that moves there. */
+    private static boolean isToBeRead(int partition, ClusterView now) {
+        return now.nodes().stream()
+                .anyMatch(node -> !node.isLeaving() && node.replicas().of(partition) == ReplicaState.STORED);
     }
 
     /** Whether a node is about to get slots for what is on its disk. Until then it seems to lack its share, and would end up with two. */

@@ -268,6 +268,16 @@ class RebalanceTest {
         assertEquals(Set.of(), inProgress);
     }
 
+    /** That gets no slot, and may stay for days. */
+    @Test
+    void shouldMoveWhatLiesUnreadInAStoreThatHasFailed() {
+        NodeId id = new NodeId(SeenNodes.address(5), 1);
+        told.add(new NodeInfo(id, 5, 1, "", true, true, SeenNodes.all(ReplicaState.STORED)).failed(1));
+        rebalance();
+        rebalance();
+        assertEquals(64, inProgress.size());
+    }
+
     @Test
     void shouldTakeNoReplicaFromBesideOneThatLagsUntilThatHasCaughtUp() {
         faults.put(SeenNodes.address(1), NodeInfo.HANGS);
