@@ -12,6 +12,7 @@ import io.topgun.node.cluster.Roster;
 import io.topgun.node.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +67,9 @@ public final class Vacancies implements Demand {
     private boolean isBroken = true;
 
     private long brokenMs;
+    /** When each partition lost its last live replica, which may be long behind another one. */
+    private final long[] lostMs = new long[Partitions.COUNT];
+
     private long nowMs;
 
     /**
@@ -101,6 +105,7 @@ public final class Vacancies implements Demand {
     /** Has the time for which others are waited for begin now, as this node was kept from joining so far. Before anybody observes. */
     public void begin(long nowMs) {
         brokenMs = nowMs;
+        Arrays.fill(lostMs, nowMs);
         // Who was there before this node started may be about to come back too.
         holders.last().forEach((address, had) -> away.put(address, new Away(OptionalLong.empty(), had, nowMs, nowMs)));
     }
@@ -136,16 +141,31 @@ public final class Vacancies implements Demand {
         expected = holders.last().isEmpty() && isBroken ? initialSize - now.size() : 0;
         hasHeardOfAll |= view.isComplete();
         brokenMs = isBroken && expected <= 0 && hasHeardOfAll ? brokenMs : nowMs;
+        for (int partition = 0; isBroken && partition < Partitions.COUNT; partition++) {
+            if (isLive(partition, seen) && !isLive(partition, view.nodes())) {
+                lostMs[partition] = nowMs;
+            }
+        }
         seen = view.nodes();
         // Who is not a member yet sees nobody.
-        awaited = isBroken && view.isComplete() ? holders.awaited(view, leftMs(view, nowMs)) : Awaited.NOBODY;
+        awaited = isBroken && view.isComplete() ? holders.awaited(view, leftMs(view)) : Awaited.NOBODY;
     }
 
-    private OptionalLong leftMs(ClusterView view, long nowMs) {
+    private static boolean isLive(int partition, List<NodeInfo> nodes) {
+        return nodes.stream().anyMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
+    }
+
+    /** Of the partition that waits the longest from now. */
+    private OptionalLong leftMs(ClusterView view) {
+        long waitedMs = IntStream.range(0, Partitions.COUNT)
+                .filter(partition -> !isLive(partition, view.nodes()))
+                .mapToLong(this::waitedMs)
+                .min()
+                .orElse(0);
         return SlotKeeper.acting(view)
                         .filter(node -> node.id().equals(view.self()))
                         .isPresent()
-                ? OptionalLong.of(Math.max(0, brokenMs + recovery.toMillis() - nowMs))
+                ? OptionalLong.of(Math.max(0, recovery.toMillis() - waitedMs))
                 : OptionalLong.empty();
     }
 
@@ -339,11 +359,12 @@ public final class Vacancies implements Demand {
         // Those who parted were stopped behind this node: an heir of theirs goes first.
         int returned = has.returned - ((has.isEmpty() && has.heirs == 0) || isHeirNext ? has.parted : 0);
         int wanted = Math.min(replicationFactor, hosts);
-        boolean areSomeToCome =
-                has.here < holders.count(partition) && isWaiting(has.isEmpty() && returned == 0 ? recovery : grace);
+        boolean areSomeToCome = has.here < holders.count(partition)
+                && isWaiting(partition, has.isEmpty() && returned == 0 ? recovery : grace);
         // Any other copy that is read sooner would be live with less.
-        boolean isHolderFirst =
-                isToBeLive && (has.running < wanted || (has.willBeRead && returned == 0)) && isWaiting(recovery);
+        boolean isHolderFirst = isToBeLive
+                && (has.running < wanted || (has.willBeRead && returned == 0))
+                && isWaiting(partition, recovery);
         if (areSomeToCome || isHolderFirst) { // where new replicas have all slots, the holder needs one more
             return Math.min(Math.max(wanted - has.running, has.isEmpty() ? 1 : 0), returned);
         }
@@ -355,8 +376,7 @@ public final class Vacancies implements Demand {
         int missing = Math.max(wanted - kept, urgent) - has.running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others, and none is live on a node that leaves.
-        boolean areWaiting =
-                has.isEmpty() && seen.stream().noneMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
+        boolean areWaiting = has.isEmpty() && !isLive(partition, seen);
         boolean isToBeRead = areWaiting ? has.unread + has.handedOver > 0 : has.unread > 0 && has.running <= wanted;
         return has.running > 0 && isToBeRead ? Math.max(1, missing) : missing;
     }
@@ -365,7 +385,11 @@ public final class Vacancies implements Demand {
      * Whether those who are away and had a partition are waited for: all nodes were stopped, or many were lost. A replica made in their
      * place would be live with nothing, or something old, in it.
      */
-    private boolean isWaiting(Duration patience) {
-        return isBroken && nowMs - brokenMs < patience.toMillis();
+    private boolean isWaiting(int partition, Duration patience) {
+        return isBroken && waitedMs(partition) < patience.toMillis();
+    }
+
+    private long waitedMs(int partition) {
+        return nowMs - Math.max(brokenMs, lostMs[partition]);
     }
 }

@@ -60,6 +60,26 @@ class LostNodesTest extends SeenNodes {
         assertEquals(Set.of(0, 1), missing(), "they are given up");
     }
 
+    @Test
+    void shouldWaitTheWholeTimeForAPartitionThatIsLostWhileAnotherIsWaitedFor() {
+        live(1, 0);
+        live(2, 1);
+        empty(3);
+        empty(4);
+        missing();
+        missWhatOthersHave(1);
+        missWhatOthersHave(2);
+        missing();
+        nowMs = RECOVERY_MS - 1;
+        nodes.keySet().removeAll(Set.of(1, 2));
+        missing();
+        nowMs = RECOVERY_MS;
+        assertEquals(Set.of(), missing(), "it would be live and empty");
+        assertEquals(awaited(RECOVERY_MS - 1, 1, 2), vacancies.awaited());
+        nowMs += RECOVERY_MS - 1;
+        assertEquals(Set.of(0, 1), missing(), "they are given up");
+    }
+
     /** They wait for its disk, and the other that had it may stay away for a grace of hours. */
     @Test
     void shouldReadTheDiskOfANodeThatIsBackThoughNewReplicasHaveAllSlots() {
@@ -198,7 +218,7 @@ class LostNodesTest extends SeenNodes {
         empty(3);
         missing();
         nodes.remove(1);
-        for (nowMs = 1; nowMs < RECOVERY_MS; nowMs += GRACE_MS) {
+        for (nowMs = 0; nowMs < RECOVERY_MS; nowMs += GRACE_MS) {
             assertEquals(Set.of(), missing());
             assertEquals(awaited(RECOVERY_MS - nowMs, 1), vacancies.awaited());
         }
