@@ -77,7 +77,7 @@ final class Joining {
      *
      * @param mayBeMissed whether a cluster may know this address, of which the disk tells nothing: with nobody to ask it listens before it
      *     begins one, in which it would show empty maps and give locks that others hold
-     * @param onAsked told whom it asks whenever that changes: should this node begin a cluster, they may be in another
+     * @param onAsked told whom it asks, or may yet, whenever that changes: should this node begin a cluster, they may be in another
      */
     static void start(
             ActorSystem<?> system, List<String> told, Seeds seeds, boolean mayBeMissed, Consumer<Set<String>> onAsked) {
@@ -133,9 +133,10 @@ final class Joining {
                 .toList();
         Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
         int waits = (int) waited.dividedBy(PATIENCE);
-        List<Address> order = seeds.order(self, found, waits).stream()
-                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
-                .toList();
+        List<Address> all = addresses(seeds.order(self, found, waits));
+        // Who answers first is joined, and a seed in the cluster that this node has left may be the nearest each time.
+        List<Address> greater = addresses(seeds.greater(self));
+        List<Address> order = greater.isEmpty() || waited.compareTo(LISTEN) >= 0 ? all : greater;
         if (isListening && order.equals(List.of(own))) {
             return;
         }
@@ -148,8 +149,14 @@ final class Joining {
         if (!order.equals(asked) || (anew && !begins)) {
             asked = order;
             Cluster.get(system).manager().tell(new JoinSeedNodes(order));
-            onAsked.accept(order.stream().map(Address::toString).collect(Collectors.toSet()));
+            onAsked.accept(all.stream().map(Address::toString).collect(Collectors.toSet()));
         }
+    }
+
+    private List<Address> addresses(List<String> hostPorts) {
+        return hostPorts.stream()
+                .map(seed -> AddressFromURIString.parse("pekko://" + system.name() + "@" + seed))
+                .toList();
     }
 
     /** Not while one of them runs and has not answered yet, as it may be in a cluster. They are called once, as soon as it matters. */

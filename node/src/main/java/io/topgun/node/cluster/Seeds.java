@@ -94,6 +94,11 @@ public final class Seeds {
         return !greater.isEmpty() || kept.keySet().stream().anyMatch(member -> !member.equals(self));
     }
 
+    /** The members of the cluster that this node has given way to, until it has joined one, as {@code host:port}. */
+    synchronized List<String> greater(String self) {
+        return greater.stream().filter(member -> !member.equals(self)).toList();
+    }
+
     /** The roster, by {@code host:port}. */
     synchronized Roster kept() {
         return new Roster(generation, kept);
@@ -108,9 +113,6 @@ public final class Seeds {
      */
     public synchronized List<String> order(String self, List<String> told, int waits) {
         Set<String> others = new LinkedHashSet<>(told);
-        if (!greater.isEmpty() && waits == 0) {
-            others.removeAll(kept.keySet()); // who answers first is joined, and those that it has left may be nearer
-        }
         others.addAll(greater.isEmpty() ? kept.keySet() : greater);
         others.remove(self);
         List<String> order = new ArrayList<>();

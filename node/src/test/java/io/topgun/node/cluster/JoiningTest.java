@@ -2,6 +2,7 @@ package io.topgun.node.cluster;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -65,6 +67,22 @@ class JoiningTest {
         begun.manager().tell(Join.create(begun.selfMember().address()));
         await().atMost(PATIENCE).until(() -> is(MemberStatus.up(), asking));
         assertEquals(MemberStatus.up(), begun.selfMember().status());
+    }
+
+    /** Pekko joins whoever answers first. */
+    @Test
+    void shouldAskTheClusterThatItHasGivenWayToBeforeTheSeedsThatItHasLeft() {
+        Cluster left = start(NO_TIMEOUT);
+        left.manager().tell(Join.create(left.selfMember().address()));
+        await().atMost(PATIENCE).until(() -> is(MemberStatus.up(), left));
+        Cluster greater = start(NO_TIMEOUT);
+        Cluster asking = start(NO_TIMEOUT);
+        new Seeds(directory.resolve("members")).keepAtLast(Set.of(address(greater)));
+        long sinceNanos = System.nanoTime();
+        ask(address(left));
+        await("as the greater is none any more").atMost(PATIENCE).until(() -> is(MemberStatus.up(), asking));
+        assertTrue(System.nanoTime() - sinceNanos >= Joining.LISTEN.toNanos());
+        assertEquals(left.selfMember().address(), asking.state().getLeader());
     }
 
     /** Each of the two has a second spelling here, at which it takes connections and does not answer. */

@@ -129,17 +129,6 @@ class SeedsTest {
         assertEquals(List.of(SELF, SECOND, THIRD), seeds().order(SELF, List.of(), 0));
     }
 
-    /** Who answers first is joined, and the nearest would be again and again. */
-    @Test
-    void shouldAskNoSeedOfTheClusterThatItHasLeftBeforeTheGreaterHadItsTime() {
-        String unknown = "127.0.0.9:7101";
-        List<String> told = List.of(SECOND, unknown);
-        seeds().keep(members(SELF, SECOND), true);
-        seeds().keepAtLast(Set.of(THIRD));
-        assertEquals(List.of(unknown, THIRD), seeds().order(SELF, told, 0));
-        assertTrue(seeds().order(SELF, told, 1).contains(SECOND));
-    }
-
     @Test
     void shouldStillKnowWhatEachHadWhenItIsToJoinOthers() {
         seeds().keep(members(SELF, SECOND), true);
