@@ -124,9 +124,11 @@ public final class EntryReads {
                 .filter(node ->
                         !node.hasFailed() || node.replicas().of(partition).isRunning())
                 .toList();
+        long live = sound.stream()
+                .filter(node -> node.replicas().of(partition) == ReplicaState.LIVE)
+                .count();
         boolean areEnough = sound.size() == having.size() - 1
-                && sound.size() >= 2
-                && sound.stream().allMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE)
+                && live >= 2
                 && !stores.isEmpty()
                 && stores(view).containsAll(stores);
         return areEnough ? sound : having;

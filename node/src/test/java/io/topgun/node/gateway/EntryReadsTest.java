@@ -212,6 +212,12 @@ class EntryReadsTest {
         assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.hanging()));
     }
 
+    @Test
+    void shouldDoWithoutADiskThatHangsBesideAStoreThatHasFailedAndAnswers() throws Exception {
+        Node readable = new Node(ReplicaState.RETURNING, true, Optional.of(LAST), FAILED);
+        assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.hanging(), Node.live(OLD), readable));
+    }
+
     /** What it has with one other may have waited for minutes to reach the third. */
     @Test
     void shouldNotDoWithoutANodeWhoseLinksAreNarrow() throws Exception {
