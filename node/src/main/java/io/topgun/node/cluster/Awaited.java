@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  *
  * @param nodes where they were, as {@code host:port}
  * @param partitions that wait for them
- * @param leftMs until these go on without them; empty where another node decides that, which counts from its own start
+ * @param leftMs until the next of these go on without them; empty where another node decides that, which counts from its own start
  */
 public record Awaited(List<String> nodes, int partitions, OptionalLong leftMs) {
     /** When no partition waits. */

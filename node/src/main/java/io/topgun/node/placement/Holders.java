@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -85,6 +86,12 @@ final class Holders {
                 : had.of(partition) == ReplicaState.LIVE;
     }
 
+    /** Whether one who had a partition is among these, and has it live. */
+    boolean haveLive(int partition, List<NodeInfo> nodes) {
+        return nodes.stream()
+                .anyMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE && had(node, partition));
+    }
+
     /** Whether a node is remembered to have had no partition: what is on its disk is of before it was replaced. */
     boolean hadNothing(NodeInfo node) {
         return Replicas.NONE.equals(last.get(node.id().address()));
@@ -105,8 +112,8 @@ final class Holders {
         return older.size() < unread.size() ? older : List.of();
     }
 
-    /** Whom partitions wait for, which they do for so long at most. */
-    Awaited awaited(ClusterView view, OptionalLong leftMs) {
+    /** Whom partitions wait for, with the time that is left to those that do. */
+    Awaited awaited(ClusterView view, Function<BitSet, OptionalLong> leftMs) {
         int[] unbrought = IntStream.range(0, Partitions.COUNT)
                 .filter(partition -> !isBrought(partition, view))
                 .toArray();
@@ -123,7 +130,7 @@ final class Holders {
                 }
             }
         });
-        return new Awaited(List.copyOf(nodes), waiting.cardinality(), leftMs);
+        return new Awaited(List.copyOf(nodes), waiting.cardinality(), leftMs.apply(waiting));
     }
 
     private boolean isBrought(int partition, ClusterView view) {

@@ -67,7 +67,7 @@ public final class Vacancies implements Demand {
     private boolean isBroken = true;
 
     private long brokenMs;
-    /** When each partition lost its last live replica, which may be long behind another one. */
+    /** When each partition was lost with those who had it, which may be long behind another one. */
     private final long[] lostMs = new long[Partitions.COUNT];
 
     private long nowMs;
@@ -142,30 +142,27 @@ public final class Vacancies implements Demand {
         hasHeardOfAll |= view.isComplete();
         brokenMs = isBroken && expected <= 0 && hasHeardOfAll ? brokenMs : nowMs;
         for (int partition = 0; isBroken && partition < Partitions.COUNT; partition++) {
-            if (isLive(partition, seen) && !isLive(partition, view.nodes())) {
+            if (holders.haveLive(partition, seen) && !holders.haveLive(partition, view.nodes())) {
                 lostMs[partition] = nowMs;
             }
         }
         seen = view.nodes();
         // Who is not a member yet sees nobody.
-        awaited = isBroken && view.isComplete() ? holders.awaited(view, leftMs(view)) : Awaited.NOBODY;
+        awaited = isBroken && view.isComplete()
+                ? holders.awaited(view, waiting -> leftMs(view, waiting))
+                : Awaited.NOBODY;
     }
 
-    private static boolean isLive(int partition, List<NodeInfo> nodes) {
-        return nodes.stream().anyMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
-    }
-
-    /** Of the partition that waits the longest from now. */
-    private OptionalLong leftMs(ClusterView view) {
-        long waitedMs = IntStream.range(0, Partitions.COUNT)
-                .filter(partition -> !isLive(partition, view.nodes()))
-                .mapToLong(this::waitedMs)
-                .min()
-                .orElse(0);
+    /** Until the next of these partitions is given up. */
+    private OptionalLong leftMs(ClusterView view, BitSet waiting) {
         return SlotKeeper.acting(view)
                         .filter(node -> node.id().equals(view.self()))
                         .isPresent()
-                ? OptionalLong.of(Math.max(0, recovery.toMillis() - waitedMs))
+                ? OptionalLong.of(waiting.stream()
+                        .mapToLong(partition -> recovery.toMillis() - waitedMs(partition))
+                        .filter(ms -> ms > 0)
+                        .min()
+                        .orElse(0))
                 : OptionalLong.empty();
     }
 
@@ -355,7 +352,7 @@ public final class Vacancies implements Demand {
             kept += !isRunning && !isFree && keeps(back.get(node.id().address()), partition) ? 1 : 0;
         }
         boolean isToBeLive = has.isAboutToBe && !has.isLive;
-        boolean isHeirNext = isToBeLive && staying.stream().noneMatch(NodeInfo::hangs);
+        boolean isHeirNext = isToBeLive && has.willBeRead;
         // Those who parted were stopped behind this node: an heir of theirs goes first.
         int returned = has.returned - ((has.isEmpty() && has.heirs == 0) || isHeirNext ? has.parted : 0);
         int wanted = Math.min(replicationFactor, hosts);
@@ -376,7 +373,8 @@ public final class Vacancies implements Demand {
         int missing = Math.max(wanted - kept, urgent) - has.running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others, and none is live on a node that leaves.
-        boolean areWaiting = has.isEmpty() && !isLive(partition, seen);
+        boolean areWaiting =
+                has.isEmpty() && seen.stream().noneMatch(node -> node.replicas().of(partition) == ReplicaState.LIVE);
         boolean isToBeRead = areWaiting ? has.unread + has.handedOver > 0 : has.unread > 0 && has.running <= wanted;
         return has.running > 0 && isToBeRead ? Math.max(1, missing) : missing;
     }

@@ -47,7 +47,9 @@ class HoldersTest extends SeenNodes {
         node(3, 1, true, RETURNING, 0);
         nodes.computeIfPresent(3, (number, node) -> node.failed(1));
         count();
-        assertEquals(2, holders.awaited(view(), OptionalLong.empty()).nodes().size());
+        assertEquals(
+                2,
+                holders.awaited(view(), waiting -> OptionalLong.empty()).nodes().size());
     }
 
     /** A restored store is in its first incarnation, too. */

@@ -4,19 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.topgun.crdt.Partitions;
 import io.topgun.node.cluster.Awaited;
 import io.topgun.node.cluster.Memory;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import io.topgun.node.cluster.Replicas;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,13 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is to be started when all nodes were stopped, or all that had a partition are gone. */
 class LostNodesTest extends SeenNodes {
-    private static Awaited awaited(long leftMs, Integer... numbers) {
-        List<String> nodes = Stream.of(numbers)
-                .map(number -> NodeId.hostPort(address(number)))
-                .toList();
-        return new Awaited(nodes, Partitions.COUNT, OptionalLong.of(leftMs));
-    }
-
     @Test
     void shouldKeepThePlaceOfANodeThatWasAwayBeforeThisOneStarted() {
         restarted(1, 2, 3);
@@ -73,11 +62,34 @@ class LostNodesTest extends SeenNodes {
         nowMs = RECOVERY_MS - 1;
         nodes.keySet().removeAll(Set.of(1, 2));
         missing();
+        assertEquals(awaited(1, 1, 2), vacancies.awaited(), "the log is to tell of the first, too");
         nowMs = RECOVERY_MS;
         assertEquals(Set.of(), missing(), "it would be live and empty");
         assertEquals(awaited(RECOVERY_MS - 1, 1, 2), vacancies.awaited());
         nowMs += RECOVERY_MS - 1;
         assertEquals(Set.of(0, 1), missing(), "they are given up");
+    }
+
+    /** Who had it is known only once all partitions are live again. */
+    @Test
+    void shouldNotWaitOnceMoreForThoseThatAPartitionHasGoneOnWithout() {
+        restarted(3, 4, 5);
+        nowMs = RECOVERY_MS;
+        live(1, 0);
+        missWhatOthersHave(1);
+        missing();
+        node(1, 2, false, ReplicaState.STORED, -1);
+        assertEquals(Set.of(0), missing());
+    }
+
+    @Test
+    void shouldReadTheDiskOfAnHeirFirstThoughANodeHangsThatHasNothingOfIt() {
+        restarted(2, 3, 4);
+        node(2, 2, false, ReplicaState.HANDED_OVER, -1);
+        node(3, 2, false, ReplicaState.STORED, -1);
+        empty(5);
+        trouble(5, NodeInfo.HANGS);
+        assertEquals(Set.of(0), missing());
     }
 
     /** They wait for its disk, and the other that had it may stay away for a grace of hours. */

@@ -1,6 +1,7 @@
 package io.topgun.node.placement;
 
 import io.topgun.crdt.Partitions;
+import io.topgun.node.cluster.Awaited;
 import io.topgun.node.cluster.ClusterView;
 import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
@@ -13,10 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Nodes as a keeper sees them come and go, with what they have of partition 0; the others are like it. */
 abstract class SeenNodes {
@@ -69,6 +72,13 @@ abstract class SeenNodes {
 
     static String address(int number) {
         return "pekko://topgun@127.0.0." + number + ":7270";
+    }
+
+    static Awaited awaited(long leftMs, Integer... numbers) {
+        List<String> nodes = Stream.of(numbers)
+                .map(number -> NodeId.hostPort(address(number)))
+                .toList();
+        return new Awaited(nodes, Partitions.COUNT, OptionalLong.of(leftMs));
     }
 
     void node(int number, long run, boolean isLeaving, ReplicaState state, int slot) {
