@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ConnectionState } from './api.ts';
 import { backOffMs, type ConnectionEvent, TABLE, type Transition } from './connection.ts';
 
-const EVENTS = Object.keys(TABLE.closed) as ConnectionEvent[];
+const EVENTS = [...new Set(Object.values(TABLE).flatMap(Object.keys))] as ConnectionEvent[];
 
 /** What the world around the table knows, kept apart from the table's own state. */
 interface Model {
@@ -17,7 +17,7 @@ function run(events: readonly ConnectionEvent[]): [ConnectionState, Model] {
   let state: ConnectionState = 'closed';
   const model: Model = { hasSocket: false, isWaiting: false, inFlight: false, wanted: 'closed' };
   for (const event of events) {
-    const cell: Transition | null = TABLE[state][event];
+    const cell: Transition | undefined = TABLE[state][event];
     if (!cell) continue;
     model.isWaiting = false;
     for (const effect of cell.effects) {

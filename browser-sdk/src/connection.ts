@@ -29,93 +29,57 @@ export interface Transition {
 }
 
 type Table = {
-  readonly [S in ConnectionState]: { readonly [E in ConnectionEvent]: Transition | null };
+  readonly [S in ConnectionState]: { readonly [E in ConnectionEvent]?: Transition };
 };
+
+/** A row with a cell for each event but those named, which so take no room in a bundle. */
+type Ignoring<I extends ConnectionEvent> = Record<Exclude<ConnectionEvent, I>, Transition>;
 
 const connect: Transition = { next: 'connecting', effects: ['openSocket'] };
 const wait: Transition = { next: 'waiting', effects: ['dropSocket', 'startBackOff'] };
 const pause: Transition = { next: 'paused', effects: ['dropSocket'] };
 const close: Transition = { next: 'closed', effects: ['dropSocket'] };
-const ignore = null;
 
 export const TABLE: Table = {
   closed: {
     open: connect,
-    opened: ignore,
-    welcome: ignore,
-    refused: ignore,
-    lost: ignore,
-    retry: ignore,
-    pause: ignore,
-    resume: ignore,
-    close: ignore,
-  },
+  } satisfies Ignoring<
+    'opened' | 'welcome' | 'refused' | 'lost' | 'retry' | 'pause' | 'resume' | 'close'
+  >,
   connecting: {
-    open: ignore,
     opened: { next: 'greeting', effects: ['sendHello'] },
-    welcome: ignore,
     refused: wait,
     lost: wait,
-    retry: ignore,
     pause,
-    resume: ignore,
     close,
-  },
+  } satisfies Ignoring<'open' | 'welcome' | 'retry' | 'resume'>,
   greeting: {
-    open: ignore,
-    opened: ignore,
     welcome: { next: 'live', effects: [] },
     refused: { next: 'failed', effects: ['dropSocket'] },
     lost: wait,
-    retry: ignore,
     pause,
-    resume: ignore,
     close,
-  },
+  } satisfies Ignoring<'open' | 'opened' | 'retry' | 'resume'>,
   live: {
-    open: ignore,
-    opened: ignore,
-    welcome: ignore,
     refused: { next: 'waiting', effects: ['dropSocket', 'unsend', 'startBackOff'] },
     lost: { next: 'waiting', effects: ['dropSocket', 'unsend', 'startBackOff'] },
-    retry: ignore,
     pause: { next: 'paused', effects: ['dropSocket', 'unsend'] },
-    resume: ignore,
     close: { next: 'closed', effects: ['dropSocket', 'unsend'] },
-  },
+  } satisfies Ignoring<'open' | 'opened' | 'welcome' | 'retry' | 'resume'>,
   waiting: {
-    open: ignore,
-    opened: ignore,
-    welcome: ignore,
-    refused: ignore,
-    lost: ignore,
     retry: connect,
     pause,
-    resume: ignore,
     close,
-  },
+  } satisfies Ignoring<'open' | 'opened' | 'welcome' | 'refused' | 'lost' | 'resume'>,
   paused: {
-    open: ignore,
-    opened: ignore,
-    welcome: ignore,
-    refused: ignore,
-    lost: ignore,
-    retry: ignore,
-    pause: ignore,
     resume: connect,
     close,
-  },
+  } satisfies Ignoring<'open' | 'opened' | 'welcome' | 'refused' | 'lost' | 'retry' | 'pause'>,
   failed: {
-    open: ignore,
-    opened: ignore,
-    welcome: ignore,
-    refused: ignore,
-    lost: ignore,
-    retry: ignore,
     pause,
     resume: connect,
     close,
-  },
+  } satisfies Ignoring<'open' | 'opened' | 'welcome' | 'refused' | 'lost' | 'retry'>,
 };
 
 const BACK_OFF_LEAST_MS = 250;
