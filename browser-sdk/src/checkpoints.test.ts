@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Checkpoints } from './checkpoints.ts';
 import { HybridClock } from './clock.ts';
+import { TopGunError } from './error.ts';
 import { FOREVER } from './life.ts';
 import { MemoryStore } from './memory-store.ts';
 import { partitionOf } from './partition.ts';
@@ -8,6 +9,7 @@ import { Replica } from './replica.ts';
 import { valueCell } from './value-cell.ts';
 
 let replica: Replica;
+let others: Replica[];
 let store: MemoryStore;
 let checkpoints: Checkpoints;
 let savedAtMs: number[];
@@ -17,6 +19,7 @@ beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   replica = new Replica('m', 'map', Date.now, () => {});
   replica.setStatus('synced');
+  others = [];
   savedAtMs = [];
   stamps = 0;
   store = new MemoryStore();
@@ -27,7 +30,7 @@ beforeEach(() => {
   };
   checkpoints = new Checkpoints({
     store: Promise.resolve(store),
-    replicas: () => [replica],
+    replicas: () => [replica, ...others],
     clock: new HybridClock(Date.now, 'w'),
     keepsCells: () => true,
     isLive: () => true,
@@ -67,6 +70,20 @@ describe('what keeps changing', () => {
     checkpoints.settle({ writer: 'w', id: 1 });
     await vi.advanceTimersByTimeAsync(2_000);
     expect(savedAtMs.length).toBe(saves + 1);
+  });
+
+  it.each([
+    ['is still to come', undefined, 0],
+    ['is refused', new TopGunError('FORBIDDEN', 'no'), 1],
+  ])('waits for another map, or not, that %s', async (_, error, saves) => {
+    const other = new Replica('other', 'map', Date.now, () => {});
+    other.setStatus('local', error);
+    others = [other];
+    for (let ms = 0; ms < 3_000; ms += 100) {
+      checkpoints.settle({ writer: 'w', id: ms });
+      await vi.advanceTimersByTimeAsync(100);
+    }
+    expect(savedAtMs.length).toBe(saves);
   });
 
   it('has one save wait behind a store that hangs, not one for each change or release', async () => {

@@ -69,7 +69,8 @@ export class Checkpoints {
     this.#touchedMs = performance.now();
     if (this.#timer) return;
     const isFilling =
-      this.#settings.isLive() && [...this.#settings.replicas()].some((it) => it.status === 'local');
+      this.#settings.isLive() &&
+      [...this.#settings.replicas()].some((it) => it.status === 'local' && !it.error);
     this.#dueMs = this.#touchedMs + (isFilling ? FILLING_LATEST_MS : LATEST_MS);
     this.#saveIn(QUIET_MS);
   }
