@@ -132,6 +132,19 @@ describe('a client that is to forget', () => {
     expect([map.size, next.outbox.size]).toEqual([0, 0]);
   });
 
+  it('forgets also where the store does not close well', async () => {
+    const storage = new MemoryStore();
+    const client = connect({ storage });
+    client.connection.pause();
+    const unsent = client.getMap('todos').set('a', 1);
+    await unsent.local;
+    vi.spyOn(storage, 'close').mockRejectedValueOnce(new Error('planted'));
+    await client.forget();
+    expect(await unsent.server).toMatchObject(FORGOTTEN);
+    expect(client.connection.error?.code).toBe('FORGOTTEN');
+    expect(await storage.writers()).toEqual([]);
+  });
+
   it('has a page that was kept for the Back button load anew, also where deleting fails', async () => {
     const reload = vi.fn();
     vi.stubGlobal('window', new EventTarget());

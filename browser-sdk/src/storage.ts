@@ -93,7 +93,11 @@ export class Storage {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await (await this.store).close();
+    try {
+      await (await this.store).close();
+    } catch (error) {
+      this.#onError(storageFailed(error)); // its writers are gone all the same, and it may be to be forgotten
+    }
     for (const release of this.#releases.values()) release();
   }
 
