@@ -88,7 +88,14 @@ const SCHEMAS: Schemas = {
   STORE: [17, { ref: uint, storeId, incarnation: uint }],
   ACK: [
     18,
-    { level, runs, rejections: list(rejection), serverMs: time, overruled: optional(runs) },
+    {
+      level,
+      runs,
+      rejections: list(rejection),
+      serverMs: time,
+      overruled: optional(runs),
+      reached: optional(runs),
+    },
   ],
   SNAPSHOT: [
     19,

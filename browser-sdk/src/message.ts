@@ -114,6 +114,8 @@ export interface Ack {
   readonly serverMs: number;
   /** Those of `runs` that have lost against another writer, in whole or in part. */
   readonly overruled?: readonly number[];
+  /** Those of `runs` that have the level that was asked for, where others have kept `level` below it. */
+  readonly reached?: readonly number[];
 }
 
 export interface Snapshot {

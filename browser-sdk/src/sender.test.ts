@@ -195,6 +195,15 @@ describe('an operation that was taken below the level wanted', () => {
     expect(bench.frames).toBe(6);
   });
 
+  it('keeps none back that came with it and has that level', async () => {
+    const bench = await taken();
+    await vi.advanceTimersByTimeAsync(1_500);
+    bench.accept(2, [2, 1]);
+    expect(bench.settled).toEqual([2]);
+    await vi.advanceTimersByTimeAsync(2_500);
+    expect(bench.sentKeys).toEqual(['a']);
+  });
+
   it('is sent at once to another node, and not a second time when its wait is over', async () => {
     const bench = await taken();
     bench.sender.goOffline();

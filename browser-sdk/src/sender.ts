@@ -21,7 +21,7 @@ import type { Replica } from './replica.ts';
 import { isOrphan, postdateAll, restampAll } from './restamping.ts';
 import { Saver } from './saver.ts';
 import type { SenderSettings } from './sender-settings.ts';
-import { contained, sharesOf, uncount } from './shares.ts';
+import { sharesOf, uncount, withContained } from './shares.ts';
 import { nameOf } from './stamp.ts';
 import { keyOf, type Store, type StoredOp } from './store.ts';
 import { pendingOf } from './stored-op.ts';
@@ -177,8 +177,8 @@ export class Sender {
 
   onAck(ack: Ack): void {
     for (const op of this.outbox.inFlightIn(ack.overruled)) op.isOverruled = true;
-    const accepted = this.outbox.inFlightIn(ack.runs);
-    this.#accepted([...accepted, ...contained(accepted, this.outbox.all())], ack.level);
+    this.#accepted(ack.reached, this.#level as Level);
+    this.#accepted(ack.runs, ack.level);
     const untaken: PendingOp[] = [];
     const refused: Map<PendingOp, Rejection> = new Map();
     for (const { opId, code, text } of ack.rejections) {
@@ -292,7 +292,8 @@ export class Sender {
     this.#last.set(entryOf(op), op);
   }
 
-  #accepted(ops: readonly PendingOp[], level: Level): void {
+  #accepted(runs: readonly number[] | undefined, level: Level): void {
+    const ops = withContained(this.outbox.inFlightIn(runs), this.outbox.all());
     for (const op of ops) {
       op.isTaken = true;
       // A touch that adds nothing is taken whatever its time.

@@ -17,18 +17,16 @@ export function sharesOf(
   return names;
 }
 
-/** The operations that are contained in those that were accepted, and so are accepted with them. */
-export function contained(accepted: readonly PendingOp[], all: Iterable<PendingOp>): PendingOp[] {
+/** Those that were accepted, and behind them those that they contain, which are accepted with them. */
+export function withContained(accepted: PendingOp[], all: Iterable<PendingOp>): PendingOp[] {
   const lastIds: Map<string, number> = new Map();
   for (const op of accepted) {
     const name = nameOf(op.stamp);
     if (op.by) lastIds.set(name, Math.max(op.id, lastIds.get(name) ?? 0));
   }
-  if (lastIds.size === 0) return [];
-  const isAccepted = new Set(accepted);
-  return [...all].filter(
-    (op) => op.by && op.id < (lastIds.get(nameOf(op.stamp)) ?? 0) && !isAccepted.has(op),
-  );
+  if (lastIds.size === 0) return accepted;
+  const contained = [...all].filter((op) => op.by && op.id < (lastIds.get(nameOf(op.stamp)) ?? 0));
+  return [...new Set([...accepted, ...contained])];
 }
 
 /** Counts an operation anew in the share of its new stamp. `shares` has what those before it have counted. */

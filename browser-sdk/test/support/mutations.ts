@@ -1,4 +1,4 @@
-import type { Message, Unknown } from '../../src/message.ts';
+import type { Ack, Message, Unknown } from '../../src/message.ts';
 import { decodeFrame, encodeFrame } from '../../src/message-codec.ts';
 import { murmur3 } from '../../src/murmur3.ts';
 import { hex, unhex, vectors } from './json-cells.ts';
@@ -85,8 +85,15 @@ export function markOf(frame: Uint8Array): string {
 
 function written(message: Message | Unknown): Uint8Array {
   if (message.type === 'UNKNOWN' || message.type === 'WELCOME') return Uint8Array.of(0xf6);
+  if (message.type === 'ACK') return encodeFrame([shortest(message)]);
   const isOps = message.type === 'OPS';
   return encodeFrame([isOps ? { ...message, runs: joinedRuns(message.runs) } : message]);
+}
+
+/** Without what is empty and last. */
+function shortest({ overruled = [], reached = [], ...ack }: Ack): Ack {
+  if (reached.length > 0) return { ...ack, overruled, reached };
+  return overruled.length > 0 ? { ...ack, overruled } : ack;
 }
 
 /** Whether it has more ids than operations, or fewer, which only a node looks at. */

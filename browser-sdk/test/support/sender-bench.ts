@@ -87,9 +87,9 @@ export class Bench {
     this.sender.submit({ id, map: 'm', key, cell, stamp, by: 0 });
   }
 
-  accept(level: Level): void {
+  accept(level: Level, reached: number[] = []): void {
     const runs = this.sent.splice(0).flatMap(({ id }) => [id, 1]);
-    this.sender.onAck({ type: 'ACK', level, runs, rejections: [], serverMs: this.wallMs });
+    this.sender.onAck({ type: 'ACK', level, runs, rejections: [], serverMs: this.wallMs, reached });
   }
 
   refuse(code: WireCode, serverMs: number): void {

@@ -134,8 +134,13 @@ final class Outbox {
     }
 
     /** Those of some ids that are in flight. */
-    List<PendingOp> inFlight(Run run) {
+    List<PendingOp> inFlight(List<Run> runs) {
         List<PendingOp> found = new ArrayList<>();
+        runs.forEach(run -> addInFlight(run, found));
+        return found;
+    }
+
+    private void addInFlight(Run run, List<PendingOp> found) {
         long last = Math.min(run.first() + run.count(), nextId) - 1;
         for (long id = run.first(); id <= last; id++) {
             PendingOp op = ops.get(id);
@@ -143,7 +148,6 @@ final class Outbox {
                 found.add(op);
             }
         }
-        return found;
     }
 
     /** Some are not to be sent before they are released. */

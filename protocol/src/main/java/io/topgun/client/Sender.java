@@ -211,14 +211,15 @@ final class Sender {
     }
 
     void onAck(Message.Ack ack, long nowMs) {
-        ack.overruled().forEach(run -> outbox.inFlight(run).forEach(op -> op.isOverruled = true));
-        accept(ack.runs().stream().flatMap(run -> outbox.inFlight(run).stream()).toList(), ack.level(), nowMs);
+        outbox.inFlight(ack.overruled()).forEach(op -> op.isOverruled = true);
+        accept(outbox.inFlight(ack.reached()), level, nowMs);
+        accept(outbox.inFlight(ack.runs()), ack.level(), nowMs);
         List<PendingOp> untaken = new ArrayList<>();
         List<PendingOp> asValues = new ArrayList<>();
         Map<PendingOp, ProtocolException> refused = new LinkedHashMap<>();
         List<PendingOp> future = new ArrayList<>();
         for (Rejection rejection : ack.rejections()) {
-            for (PendingOp op : outbox.inFlight(new Run(rejection.opId(), 1))) {
+            for (PendingOp op : outbox.inFlight(List.of(new Run(rejection.opId(), 1)))) {
                 switch (rejection.code()) {
                     case NOT_PERSISTED, OVERLOADED -> untaken.add(op);
                     case FUTURE_STAMP -> {

@@ -85,18 +85,26 @@ public sealed interface Message {
      * Operations that have reached a level, and those that will not.
      *
      * @param overruled those of {@code runs} that have lost against another writer, in whole or in part
+     * @param reached those of {@code runs} that have the level that was asked for, where others have kept {@code level} below it
      */
-    record Ack(Level level, List<Run> runs, List<Rejection> rejections, long serverMs, List<Run> overruled)
+    record Ack(
+            Level level,
+            List<Run> runs,
+            List<Rejection> rejections,
+            long serverMs,
+            List<Run> overruled,
+            List<Run> reached)
             implements Message {
         public Ack {
             runs = List.copyOf(runs);
             rejections = List.copyOf(rejections);
             overruled = List.copyOf(overruled);
+            reached = List.copyOf(reached);
         }
 
-        /** Of operations of which none is overruled. */
+        /** Of operations that have the same level, and of which none is overruled. */
         public Ack(Level level, List<Run> runs, List<Rejection> rejections, long serverMs) {
-            this(level, runs, rejections, serverMs, List.of());
+            this(level, runs, rejections, serverMs, List.of(), List.of());
         }
     }
 

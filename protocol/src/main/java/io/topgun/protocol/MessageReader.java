@@ -77,7 +77,7 @@ final class MessageReader {
             case MessageCodec.WELCOME -> welcome();
             case MessageCodec.STORE -> new Message.Store(ref(), in.bytesAsLong(), in.natural());
             case MessageCodec.ACK ->
-                new Message.Ack(level(), runs(), rejections(), ms(), hasOptional() ? runs() : List.of());
+                new Message.Ack(level(), runs(), rejections(), ms(), optionalRuns(), optionalRuns());
             case MessageCodec.SNAPSHOT ->
                 new Message.Snapshot(
                         in.natural(), partition(), ref(), in.natural(), in.bool(), BlockCodec.read(in), frontier());
@@ -136,6 +136,10 @@ final class MessageReader {
         }
         Optional<String> token = in.tryNothing() ? Optional.empty() : Optional.of(in.text());
         return new Message.Hello(minVersion, maxVersion, writer, token, ms(), in.text());
+    }
+
+    private List<Run> optionalRuns() {
+        return hasOptional() ? runs() : List.of();
     }
 
     private List<Run> runs() {

@@ -145,7 +145,9 @@ final class MessageWriter {
     }
 
     private void ack(Message.Ack m) {
-        head(MessageCodec.ACK, m.overruled().isEmpty() ? 4 : 5)
+        boolean hasReached = !m.reached().isEmpty();
+        boolean hasOverruled = hasReached || !m.overruled().isEmpty();
+        head(MessageCodec.ACK, 4 + (hasOverruled ? 1 : 0) + (hasReached ? 1 : 0))
                 .integer(m.level().id());
         runs(m.runs());
         out.array(m.rejections().size());
@@ -154,8 +156,11 @@ final class MessageWriter {
             out.text(rejection.code().name()).text(rejection.text());
         }
         out.integer(m.serverMs());
-        if (!m.overruled().isEmpty()) {
+        if (hasOverruled) {
             runs(m.overruled());
+        }
+        if (hasReached) {
+            runs(m.reached());
         }
     }
 

@@ -124,7 +124,7 @@ final class Board {
                     }
                 }
             }
-            sender.onAck(new Message.Ack(Level.PERSISTED, taken, refused, nowMs, overruled), nowMs);
+            sender.onAck(new Message.Ack(Level.PERSISTED, taken, refused, nowMs, overruled, List.of()), nowMs);
         });
     }
 

@@ -135,7 +135,8 @@ class DepartedCardTest {
         board.write(board.todos, KEY, board.asValue(later));
         var sent = (Message.Ops) board.sender.nextFrame().orElseThrow();
         List<Run> last = List.of(new Run(sent.ops().getLast().id(), 1));
-        board.sender.onAck(new Message.Ack(Level.PERSISTED, last, List.of(), board.nowMs, last), board.nowMs);
+        board.sender.onAck(
+                new Message.Ack(Level.PERSISTED, last, List.of(), board.nowMs, last, List.of()), board.nowMs);
         assertEquals(Optional.of(later), board.todos.known(KEY).flatMap(board.codec::read));
     }
 

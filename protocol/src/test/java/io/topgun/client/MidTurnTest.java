@@ -126,7 +126,8 @@ class MidTurnTest {
                 .id();
         board.write(board.todos, KEY, board.update(Map.of("text", "Buy oat milk")));
         List<Run> lost = List.of(new Run(id, 1));
-        board.sender.onAck(new Message.Ack(Level.PERSISTED, lost, List.of(), board.nowMs, lost), board.nowMs);
+        board.sender.onAck(
+                new Message.Ack(Level.PERSISTED, lost, List.of(), board.nowMs, lost, List.of()), board.nowMs);
         assertEquals(Optional.empty(), board.get(board.doings));
         assertEquals(Optional.empty(), seen.join());
     }

@@ -73,7 +73,8 @@ class OverruledWritesTest {
         List<Run> sent = List.of(new Run(board.sender.waiting().iterator().next().id, 1));
         var unused = board.sender.nextFrame();
         board.write(board.todos, KEY, board.update(Map.of("text", "Oat milk")));
-        board.sender.onAck(new Message.Ack(Level.PERSISTED, sent, List.of(), board.nowMs, sent), board.nowMs);
+        board.sender.onAck(
+                new Message.Ack(Level.PERSISTED, sent, List.of(), board.nowMs, sent, List.of()), board.nowMs);
         board.assertShown(Optional.empty(), Optional.empty());
     }
 

@@ -59,6 +59,22 @@ class WaitingWritesTest {
         assertEquals(List.of(below), nextOps());
     }
 
+    /** Sent again together, they would be told the level of a partition with one replica for as long as it has. */
+    @Test
+    void shouldConfirmWhatHasTheLevelWantedThoughItsFrameHasNot() {
+        goLive(Level.REPLICATED, Limits.defaults());
+        CompletableFuture<Level> below = set("below", 1);
+        CompletableFuture<Level> there = set("there", 1);
+        List<Op> ops = nextOps();
+        List<Run> all = List.of(new Run(ops.getFirst().id(), 2));
+        List<Run> reached = List.of(new Run(ops.getLast().id(), 1));
+        sender.onAck(new Message.Ack(Level.PERSISTED, all, List.of(), NOW_MS, List.of(), reached), 0);
+        assertEquals(Level.REPLICATED, there.getNow(Level.APPLIED));
+        assertFalse(below.isDone());
+        sender.hurry();
+        assertEquals(List.of(ops.getFirst()), nextOps());
+    }
+
     /** A client that is being closed waits while there is more. */
     @Test
     void shouldHaveMoreToConfirmOfWhatIsTakenOnlyWhenTheServerCanDoBetter() {

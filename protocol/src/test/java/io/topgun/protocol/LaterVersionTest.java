@@ -32,7 +32,7 @@ class LaterVersionTest {
     private static boolean hasAllOptionals(Message message) {
         return switch (message) {
             case Message.Fetch fetch -> fetch.width().isPresent();
-            case Message.Ack ack -> !ack.overruled().isEmpty();
+            case Message.Ack ack -> !ack.reached().isEmpty();
             case Message.Snapshot snapshot -> snapshot.frontierMs().isPresent();
             case Message.Digest digest -> digest.frontierMs().isPresent();
             default -> true;

@@ -71,8 +71,11 @@ final class MessageJson {
                                 .put("code", r.code().name())
                                 .put("text", r.text()));
                 json.put("serverMs", m.serverMs());
-                if (!m.overruled().isEmpty()) {
+                if (!m.overruled().isEmpty() || !m.reached().isEmpty()) {
                     json.set("overruled", runs(m.overruled()));
+                }
+                if (!m.reached().isEmpty()) {
+                    json.set("reached", runs(m.reached()));
                 }
             }
             case Message.Snapshot m -> {

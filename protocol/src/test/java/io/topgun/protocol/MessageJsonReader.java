@@ -48,7 +48,12 @@ record MessageJsonReader(JsonNode json) {
             case "STORE" -> new Message.Store(in.number("ref"), in.storeId(json.get("storeId")), in.big("incarnation"));
             case "ACK" ->
                 new Message.Ack(
-                        in.level("level"), in.runs("runs"), in.rejections(), in.big("serverMs"), in.runs("overruled"));
+                        in.level("level"),
+                        in.runs("runs"),
+                        in.rejections(),
+                        in.big("serverMs"),
+                        in.runs("overruled"),
+                        in.runs("reached"));
             case "SNAPSHOT" ->
                 new Message.Snapshot(
                         in.big("subId"),

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SchemaTest {
     /** By version. A later one gets a hash of its own; that of an earlier one changes only where PROTOCOL.md lets a version grow. */
     private static final Map<Integer, String> HASHES =
-            Map.of(3, "fa802646277156fc05b113a22715ea6f65f2576a9ac80d8ef19c49404975284d");
+            Map.of(3, "249beffe8bba5863dcc90ba5ceb5545b0bf130dba60bdf1149279f995bb699cb");
 
     @Test
     void shouldHaveTheSchemaOfTheVersion() throws NoSuchAlgorithmException {

@@ -95,7 +95,17 @@ final class VectorMessages {
                         List.of(new Run(7, 30)),
                         List.of(),
                         MS,
-                        List.of(new Run(7, 2), new Run(30, 1))));
+                        List.of(new Run(7, 2), new Run(30, 1)),
+                        List.of()));
+        messages.put(
+                "ack, some at the level asked for",
+                new Message.Ack(
+                        Level.PERSISTED,
+                        List.of(new Run(7, 30)),
+                        List.of(),
+                        MS,
+                        List.of(),
+                        List.of(new Run(7, 3), new Run(11, 26))));
         messages.put("snapshot, last chunk", new Message.Snapshot(1, 270, 0, 12_345, false, List.of(), NOTHING));
         messages.put("snapshot", new Message.Snapshot(1, 3, 1, BIG, true, entries(), NOTHING));
         messages.put("synced", new Message.Synced(1));

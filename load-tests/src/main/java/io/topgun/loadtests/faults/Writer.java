@@ -140,13 +140,13 @@ final class Writer implements Callable<Integer> {
         if (ack.level().compareTo(Level.PERSISTED) < 0 && !ack.runs().isEmpty()) {
             throw new IllegalStateException("Acknowledged below PERSISTED: " + ack);
         }
-        boolean isEnough = ack.level().compareTo(level) >= 0;
         List<Op> again = new ArrayList<>();
         for (Run run : ack.runs()) {
             for (long id = run.first(); id < run.first() + run.count(); id++) {
                 Op op = inFlight(id);
-                history.acknowledged(op, ack.level(), disk);
-                if (isEnough) {
+                Level reached = has(ack.reached(), id) ? level : ack.level();
+                history.acknowledged(op, reached, disk);
+                if (reached.compareTo(level) >= 0) {
                     unacknowledged.remove(id);
                 } else {
                     again.add(op);
@@ -169,6 +169,10 @@ final class Writer implements Callable<Integer> {
             Thread.sleep(random.nextInt(BACK_OFF_MS_MAX));
         }
         return again;
+    }
+
+    private static boolean has(List<Run> runs, long id) {
+        return runs.stream().anyMatch(run -> id >= run.first() && id < run.first() + run.count());
     }
 
     private Op inFlight(long id) {

@@ -35,11 +35,19 @@ final class OpsInFlight {
      * sockets.
      *
      * @param ops how many it had, of so many {@code bytes}
-     * @param level of those that were accepted
+     * @param level the least of those that were accepted
+     * @param reached those that have the level {@code wanted}, if not all do: sent again with the others they would never be told so
      */
-    record Frame(int ops, long bytes, List<Run> accepted, Verdict verdict, Level level) {
-        static Frame of(List<Op> ops, long bytes, Verdict verdict, Level level) {
-            return new Frame(ops.size(), bytes, runs(ops, verdict.refused()), verdict, level);
+    record Frame(
+            int ops, long bytes, List<Run> accepted, Verdict verdict, Level level, Level wanted, List<Run> reached) {
+        /** @param below the ids of those that have not reached the level wanted */
+        static Frame of(Message.Ops frame, long bytes, Verdict verdict, Level level, List<Long> below) {
+            Set<Long> without = new HashSet<>();
+            verdict.refused().forEach(rejection -> without.add(rejection.opId()));
+            List<Run> accepted = runs(frame.ops(), without);
+            without.addAll(below);
+            List<Run> reached = below.isEmpty() ? List.of() : runs(frame.ops(), without);
+            return new Frame(frame.ops().size(), bytes, accepted, verdict, level, frame.level(), reached);
         }
     }
 
@@ -73,7 +81,7 @@ final class OpsInFlight {
         List<Op> taken = fault.isPresent() ? List.of() : frame.ops();
         ops += frame.ops().size();
         if (taken.isEmpty()) {
-            return Optional.of(Frame.of(frame.ops(), 0, Verdict.refusing(refused), frame.level()));
+            return Optional.of(Frame.of(frame, 0, Verdict.refusing(refused), frame.level(), List.of()));
         }
         long size = Apply.bytes(taken);
         bytes += size;
@@ -83,7 +91,7 @@ final class OpsInFlight {
         Submission submission = new Submission(byPartition.size(), frame.level(), done -> {
             grid.bytesInFlight().addAndGet(-heapBytes); // here, as the session may be gone by then
             refused.addAll(done.rejections());
-            whenDone.accept(Frame.of(frame.ops(), size, new Verdict(refused, done.overruled()), done.level()));
+            whenDone.accept(Frame.of(frame, size, new Verdict(refused, done.overruled()), done.level(), done.below()));
         });
         byPartition.forEach(
                 (partition, some) -> grid.submit(partition, new Apply(some, stampMsMax, allowed, submission)));
@@ -95,7 +103,13 @@ final class OpsInFlight {
         ops -= frame.ops();
         bytes -= frame.bytes();
         Verdict verdict = frame.verdict();
-        return new Message.Ack(frame.level(), frame.accepted(), verdict.refused(), serverMs, runs(verdict.overruled()));
+        return new Message.Ack(
+                frame.level(),
+                frame.accepted(),
+                verdict.refused(),
+                serverMs,
+                runs(verdict.overruled()),
+                frame.reached());
     }
 
     private static List<Run> runs(List<Long> ids) {
@@ -105,19 +119,15 @@ final class OpsInFlight {
         return Run.of(ascending);
     }
 
-    private static List<Run> runs(List<Op> ops, List<Rejection> rejections) {
-        Set<Long> refused = new HashSet<>();
-        for (Rejection rejection : rejections) {
-            refused.add(rejection.opId());
-        }
-        long[] accepted = new long[ops.size()];
+    private static List<Run> runs(List<Op> ops, Set<Long> without) {
+        long[] ids = new long[ops.size()];
         int count = 0;
         for (Op op : ops) {
-            if (!refused.contains(op.id())) {
-                accepted[count++] = op.id();
+            if (!without.contains(op.id())) {
+                ids[count++] = op.id();
             }
         }
-        return Run.of(Arrays.copyOf(accepted, count));
+        return Run.of(Arrays.copyOf(ids, count));
     }
 
     /** Operations by partition, in the order they came. */

@@ -267,7 +267,7 @@ public final class RemoteWrites extends AbstractBehavior<RemoteWrites.Command> {
             goOn(tag, one);
         } else {
             done(tag, one);
-            one.apply.submission().completed(answer.verdict(), answer.level());
+            one.apply.complete(answer.verdict(), answer.level());
         }
     }
 

@@ -236,7 +236,7 @@ final class Session {
 
     void onOpsDone(OpsInFlight.Frame frame) {
         Message.Ack ack = inFlight.done(frame, toldMs.getAsLong());
-        metrics.acknowledged(ack);
+        metrics.acknowledged(ack, frame.wanted());
         outbox.add(ack);
     }
 

@@ -9,6 +9,7 @@ import io.topgun.protocol.Message;
 import io.topgun.protocol.Run;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -82,13 +83,21 @@ final class SessionMetrics {
         received.increment(operations);
     }
 
-    void acknowledged(Message.Ack ack) {
+    void acknowledged(Message.Ack ack, Level wanted) {
+        double reached = count(ack.reached());
+        Objects.requireNonNull(accepted.get(ack.level())).increment(count(ack.runs()) - reached);
+        if (reached > 0) {
+            Objects.requireNonNull(accepted.get(wanted)).increment(reached);
+        }
+        rejected.increment(ack.rejections().size());
+    }
+
+    private static double count(List<Run> runs) {
         long count = 0;
-        for (Run run : ack.runs()) {
+        for (Run run : runs) {
             count += run.count();
         }
-        Objects.requireNonNull(accepted.get(ack.level())).increment((double) count);
-        rejected.increment(ack.rejections().size());
+        return (double) count;
     }
 
     /** What waited for a slow reader, or for its event loop, was let go. */

@@ -92,6 +92,11 @@ public record Apply(List<Op> ops, long bytes, long stampMsMax, Allowed allowed, 
         for (Op op : ops) {
             all.add(new Rejection(op.id(), code, text));
         }
-        submission.completed(Verdict.refusing(all), Level.REPLICATED);
+        complete(Verdict.refusing(all), Level.REPLICATED);
+    }
+
+    /** What was not refused has this level. Called once, from any thread. */
+    public void complete(Verdict verdict, Level reached) {
+        submission.completed(ops, verdict, reached);
     }
 }

@@ -265,7 +265,7 @@ public final class PartitionReplica extends EventSourcedBehavior<PartitionReplic
         List<Apply> done = persisting;
         persisting = List.of();
         for (int i = 0; i < done.size(); i++) {
-            replicator.complete(done.get(i).submission(), verdicts.get(i));
+            replicator.complete(done.get(i), verdicts.get(i));
         }
         OptionalLong waitMs = replicator.waitMs();
         if (waitMs.isPresent() && !timers.isTimerActive(WAIT)) {

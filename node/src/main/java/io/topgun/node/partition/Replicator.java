@@ -375,17 +375,17 @@ final class Replicator {
     }
 
     /** Completes a frame's operations, which are in the journal with all that they were judged on, at the level they reach in time. */
-    void complete(Submission submission, Verdict verdict) {
+    void complete(Apply apply, Verdict verdict) {
         Followers followers = shipping.followers();
-        boolean waits = submission.wanted() == Level.REPLICATED && ports.journaled() == Level.PERSISTED;
+        boolean waits = apply.submission().wanted() == Level.REPLICATED && ports.journaled() == Level.PERSISTED;
         if (!waits || !followers.hasSiblings()) {
-            submission.completed(verdict, ports.journaled());
+            apply.complete(verdict, ports.journaled());
             return;
         }
         long deadlineMs = steadyMs.getAsLong() + settings.replicateTimeout().toMillis();
         followers.await(shipping.writtenSeq(), deadlineMs, isReplicated -> {
             ports.replicas().metrics().waited(isReplicated);
-            submission.completed(verdict, isReplicated ? Level.REPLICATED : ports.journaled());
+            apply.complete(verdict, isReplicated ? Level.REPLICATED : ports.journaled());
         });
     }
 

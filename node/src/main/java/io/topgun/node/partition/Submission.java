@@ -1,6 +1,7 @@
 package io.topgun.node.partition;
 
 import io.topgun.protocol.Level;
+import io.topgun.protocol.Op;
 import io.topgun.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +19,7 @@ public final class Submission {
     private final AtomicInteger outstanding;
     private final List<Rejection> rejections = Collections.synchronizedList(new ArrayList<>(0));
     private final List<Long> overruled = Collections.synchronizedList(new ArrayList<>(0));
+    private final List<Long> below = Collections.synchronizedList(new ArrayList<>(0));
     private final AtomicReference<Level> level = new AtomicReference<>(Level.REPLICATED);
     private final Level wanted;
     private final Consumer<Submission> whenDone;
@@ -37,8 +39,11 @@ public final class Submission {
         this.whenDone = whenDone;
     }
 
-    /** One partition is done: what it did not refuse has this level. Called once per partition, from any thread. */
-    public void completed(Verdict verdict, Level reached) {
+    /** One partition is done: what it did not refuse of its operations has this level. Called once per partition, from any thread. */
+    void completed(List<Op> ops, Verdict verdict, Level reached) {
+        if (reached.compareTo(wanted) < 0) {
+            ops.forEach(op -> below.add(op.id()));
+        }
         rejections.addAll(verdict.refused());
         overruled.addAll(verdict.overruled());
         level.accumulateAndGet(reached, (a, b) -> a.compareTo(b) < 0 ? a : b);
@@ -55,6 +60,11 @@ public final class Submission {
     /** The least level that was reached by what was not refused; complete once done. */
     public Level level() {
         return level.get();
+    }
+
+    /** The ids of the operations of those partitions that have not reached the level wanted; complete once done. */
+    public List<Long> below() {
+        return List.copyOf(below);
     }
 
     /** What was refused; complete once done. */

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -146,9 +147,9 @@ class OpsInFlightTest {
         assertFalse(inFlight.isFull(101));
         assertTrue(bytesInFlight.get() > 0);
         List<Apply> all = List.copyOf(submitted.values());
-        all.subList(1, all.size()).forEach(apply -> apply.submission().completed(Verdict.TAKEN, Level.PERSISTED));
+        all.subList(1, all.size()).forEach(apply -> apply.complete(Verdict.TAKEN, Level.PERSISTED));
         assertEquals(List.of(), done);
-        all.getFirst().submission().completed(Verdict.TAKEN, Level.PERSISTED);
+        all.getFirst().complete(Verdict.TAKEN, Level.PERSISTED);
         assertEquals(new Message.Ack(Level.PERSISTED, List.of(new Run(5, 100)), List.of(), 99), ack());
         assertFalse(inFlight.isFull(1));
         assertEquals(0, bytesInFlight.get());
@@ -162,7 +163,7 @@ class OpsInFlightTest {
             inFlight.submit(frame(List.of(new Op(id, "m", "k", large))), Allowed.ALL, 10);
         }
         assertTrue(inFlight.isFull(1_000));
-        submitted.values().forEach(last -> last.submission().completed(Verdict.TAKEN, Level.PERSISTED));
+        submitted.values().forEach(last -> last.complete(Verdict.TAKEN, Level.PERSISTED));
         ack();
         assertFalse(inFlight.isFull(1_000));
     }
@@ -172,11 +173,24 @@ class OpsInFlightTest {
         inFlight.submit(frame(5, 1), Allowed.ALL, 10);
         WeakReference<Op> op =
                 new WeakReference<>(submitted.values().iterator().next().ops().getFirst());
-        submitted.values().forEach(apply -> apply.submission().completed(Verdict.TAKEN, Level.PERSISTED));
+        submitted.values().forEach(apply -> apply.complete(Verdict.TAKEN, Level.PERSISTED));
         submitted.clear();
         System.gc();
         assertTrue(op.refersTo(null));
         assertEquals(List.of(new Run(5, 1)), ack().runs());
+    }
+
+    @Test
+    void shouldNameWhatHasTheLevelAskedForWhereAnotherPartitionHasNot() {
+        inFlight.submit(frame(1, 4), Allowed.ALL, 10);
+        Apply below = Objects.requireNonNull(submitted.remove(Partitions.of("k2")));
+        Objects.requireNonNull(submitted.remove(Partitions.of("k4"))).refuse(ErrorCode.OVERLOADED, "busy");
+        submitted.values().forEach(apply -> apply.complete(Verdict.TAKEN, Level.PERSISTED));
+        below.complete(Verdict.TAKEN, Level.APPLIED);
+        Message.Ack ack = ack();
+        assertEquals(Level.APPLIED, ack.level());
+        assertEquals(List.of(new Run(1, 3)), ack.runs());
+        assertEquals(List.of(new Run(1, 1), new Run(3, 1)), ack.reached());
     }
 
     @Test
@@ -185,7 +199,7 @@ class OpsInFlightTest {
         for (Apply apply : submitted.values()) {
             List<Long> overruled =
                     apply.ops().stream().map(Op::id).filter(id -> id != 5).toList();
-            apply.submission().completed(new Verdict(List.of(), overruled), Level.PERSISTED);
+            apply.complete(new Verdict(List.of(), overruled), Level.PERSISTED);
         }
         Message.Ack ack = ack();
         assertEquals(List.of(new Run(9, 1), new Run(1, 2), new Run(5, 1)), ack.runs());
@@ -199,12 +213,11 @@ class OpsInFlightTest {
         Rejection stale = new Rejection(2, ErrorCode.STALE, "");
         submitted
                 .values()
-                .forEach(apply -> apply.submission()
-                        .completed(
-                                apply.ops().stream().anyMatch(op -> op.id() == 2)
-                                        ? Verdict.refusing(List.of(stale))
-                                        : Verdict.TAKEN,
-                                Level.PERSISTED));
+                .forEach(apply -> apply.complete(
+                        apply.ops().stream().anyMatch(op -> op.id() == 2)
+                                ? Verdict.refusing(List.of(stale))
+                                : Verdict.TAKEN,
+                        Level.PERSISTED));
         Message.Ack ack = ack();
         assertEquals(List.of(new Run(1, 1), new Run(5, 1)), ack.runs());
         assertEquals(

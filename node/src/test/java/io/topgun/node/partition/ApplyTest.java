@@ -41,7 +41,7 @@ class ApplyTest {
         Apply touching = new Apply(List.of(new Op(2, "m", "k", touch)), Long.MAX_VALUE, submission);
         Apply fresh = new Apply(List.of(new Op(3, "m", "k", Histories.value(401, 1))), Long.MAX_VALUE, submission);
         assertEquals(List.of(fresh), Apply.refuseOlder(List.of(old, touching, fresh), 400));
-        submission.completed(Verdict.TAKEN, Level.PERSISTED);
+        submission.completed(List.of(), Verdict.TAKEN, Level.PERSISTED);
         assertEquals(List.of(1L, 2L), refused.stream().map(Rejection::opId).toList());
         assertEquals(ErrorCode.NOT_PERSISTED, refused.getFirst().code());
     }

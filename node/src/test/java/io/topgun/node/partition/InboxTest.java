@@ -148,10 +148,12 @@ class InboxTest {
     void shouldReportOnceWhenTheLastPartitionIsDone() {
         AtomicInteger reports = new AtomicInteger();
         Submission submission = new Submission(3, Level.PERSISTED, done -> reports.incrementAndGet());
-        submission.completed(Verdict.refusing(List.of(new Rejection(1, ErrorCode.STALE, ""))), Level.PERSISTED);
-        submission.completed(Verdict.TAKEN, Level.PERSISTED);
+        submission.completed(
+                List.of(), Verdict.refusing(List.of(new Rejection(1, ErrorCode.STALE, ""))), Level.PERSISTED);
+        submission.completed(List.of(), Verdict.TAKEN, Level.PERSISTED);
         assertEquals(0, reports.get());
-        submission.completed(Verdict.refusing(List.of(new Rejection(2, ErrorCode.STALE, ""))), Level.PERSISTED);
+        submission.completed(
+                List.of(), Verdict.refusing(List.of(new Rejection(2, ErrorCode.STALE, ""))), Level.PERSISTED);
         assertEquals(1, reports.get());
         assertEquals(
                 List.of(1L, 2L),
@@ -185,7 +187,7 @@ class InboxTest {
                         woken.acquireUninterruptibly();
                         for (Apply apply : turn(shared, 7)) {
                             drained.incrementAndGet();
-                            apply.submission().completed(Verdict.TAKEN, Level.PERSISTED);
+                            apply.complete(Verdict.TAKEN, Level.PERSISTED);
                         }
                     }
                     shared.close();

@@ -35,7 +35,7 @@ class LevelsTest {
     @CsvSource({"APPLIED, PERSISTED", "PERSISTED, APPLIED"})
     void shouldTellOfAFrameTheLeastThatItsPartitionsHaveReached(Level first, Level second) {
         Submission frame = new Submission(3, Level.REPLICATED, all -> told.add(all.level()));
-        List.of(first, second, Level.REPLICATED).forEach(level -> frame.completed(Verdict.TAKEN, level));
+        List.of(first, second, Level.REPLICATED).forEach(level -> frame.completed(List.of(), Verdict.TAKEN, level));
         assertEquals(List.of(Level.APPLIED), told);
     }
 

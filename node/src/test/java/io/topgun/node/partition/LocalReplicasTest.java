@@ -100,8 +100,7 @@ class LocalReplicasTest {
                 .inbox()
                 .drain(10)
                 .getFirst()
-                .submission()
-                .completed(new Verdict(List.of(), List.of(1L)), Level.PERSISTED);
+                .complete(new Verdict(List.of(), List.of(1L)), Level.PERSISTED);
         replicas.deliver(0, submit, Peers.NONE);
 
         assertEquals(List.of(new Submit.Result(1, List.of(), Level.PERSISTED, List.of(1L))), answers.getAllReceived());

@@ -232,7 +232,7 @@ final class SimulatedReplicas {
         void write(List<Op> ops, Consumer<Level> whenDone) {
             turn(ops);
             Submission submission = new Submission(1, wanted, all -> whenDone.accept(all.level()));
-            replicator.orElseThrow().complete(submission, Verdict.TAKEN);
+            replicator.orElseThrow().complete(new Apply(List.of(), 0, submission), Verdict.TAKEN);
         }
 
         void write(String key, Cell delta) {
