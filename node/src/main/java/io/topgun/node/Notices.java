@@ -30,7 +30,7 @@ final class Notices {
     private int changed;
 
     private List<String> awaited = List.of();
-    /** Looks that found the same nodes awaited. */
+    /** Looks that found the same nodes awaited, since any partition was given up: others may wait on. */
     private int lasting;
 
     /** Looks in a row that found too little memory. */
@@ -97,7 +97,7 @@ final class Notices {
     }
 
     private Optional<Notice> onAwaited(Awaited now) {
-        lasting = now.nodes().equals(awaited) ? lasting + 1 : 1;
+        lasting = now.nodes().equals(awaited) && !isGivenUp ? lasting + 1 : 1;
         awaited = now.nodes();
         boolean wasGivenUp = isGivenUp;
         isGivenUp = !awaited.isEmpty() && now.leftMs().orElse(Long.MAX_VALUE) < LAST_LOOK_MS;

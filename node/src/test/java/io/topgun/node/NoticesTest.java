@@ -120,6 +120,13 @@ class NoticesTest {
     }
 
     @Test
+    void shouldSayThatOthersWaitOnForTheSameNodesWhenSomeAreGivenUp() {
+        look(5, NOT_READY, awaited(1, "10.0.0.3:7270"));
+        look(5, NOT_READY, awaited(100, "10.0.0.3:7270"));
+        assertEquals("INFO Not all partitions are live: 88 wait up to 100 s for 10.0.0.3:7270", log.getLast());
+    }
+
+    @Test
     void shouldSayWhoIsStillAwaitedWhenAnotherIsBack() {
         look(10, NOT_READY, awaited(100, "10.0.0.3:7270", "10.0.0.4:7270"));
         look(10, NOT_READY, awaited(90, "10.0.0.4:7270"));

@@ -142,7 +142,7 @@ public final class Vacancies implements Demand {
         hasHeardOfAll |= view.isComplete();
         brokenMs = isBroken && expected <= 0 && hasHeardOfAll ? brokenMs : nowMs;
         for (int partition = 0; isBroken && partition < Partitions.COUNT; partition++) {
-            if (holders.haveLive(partition, seen) && !holders.haveLive(partition, view.nodes())) {
+            if (holders.haveLive(partition, seen) && view.count(partition, ReplicaState.LIVE::equals) == 0) {
                 lostMs[partition] = nowMs;
             }
         }

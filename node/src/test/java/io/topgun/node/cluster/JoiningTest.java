@@ -71,7 +71,7 @@ class JoiningTest {
 
     /** Pekko joins whoever answers first. */
     @Test
-    void shouldAskTheClusterThatItHasGivenWayToBeforeTheSeedsThatItHasLeft() {
+    void shouldAskTheSeedsThatItHasLeftOnlyWhenTheClusterThatItHasGivenWayToHadItsTime() {
         Cluster left = start(NO_TIMEOUT);
         left.manager().tell(Join.create(left.selfMember().address()));
         await().atMost(PATIENCE).until(() -> is(MemberStatus.up(), left));
