@@ -276,15 +276,14 @@ final class Importer {
 
     private void onAck(Message.Ack ack) {
         boolean isDone = ack.level().compareTo(level) >= 0;
-        for (Run run : ack.runs()) {
-            if (isDone) {
-                rowsDone += window.settle(run);
-                overload.reset();
-            } else {
-                window.unsend(run);
-                why = ": rows are " + ack.level() + " and not yet " + level;
-                overload.start();
-            }
+        for (Run run : isDone ? ack.runs() : ack.reached()) {
+            rowsDone += window.settle(run);
+            overload.reset();
+        }
+        if (!isDone && !ack.runs().isEmpty()) {
+            ack.runs().forEach(window::unsend);
+            why = ": rows are " + ack.level() + " and not yet " + level;
+            overload.start();
         }
         for (Rejection rejection : ack.rejections()) {
             if (rejection.code() == ErrorCode.KIND_MISMATCH && window.unsendAsValue(rejection.opId())) {

@@ -173,6 +173,21 @@ class ImporterTest {
 
     @Test
     @Timeout(20)
+    void shouldBeDoneWithARowThatHasTheLevelThoughAnotherOfItsFrameHasNot(@TempDir Path dir) throws Exception {
+        Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"},{\"id\":\"l\"}]");
+        try (SendingOnNode balancer = new SendingOnNode("a", "b")) {
+            List<Run> both = List.of(new Run(0, 2));
+            balancer.tell(new Message.Ack(Level.PERSISTED, both, List.of(), 0, List.of(), List.of(new Run(1, 1))));
+            List<String> args = List.of(rows.toString(), "m", "--key", "id", "--url", balancer.url());
+            ImportOptions options = ImportOptions.parse(args, Map.of());
+            try (Uplink uplink = new Uplink(options.url(), options.token(), "import")) {
+                assertEquals(1, run(options, uplink, start(options, uplink)).rowsDone());
+            }
+        }
+    }
+
+    @Test
+    @Timeout(20)
     void shouldGiveUpNodesThatTakeNoRowAndSayWhy(@TempDir Path dir) throws Exception {
         Path rows = Files.writeString(dir.resolve("rows.json"), "[{\"id\":\"k\"}]");
         try (SendingOnNode full = new SendingOnNode("a", "b")) {
