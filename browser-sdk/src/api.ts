@@ -277,7 +277,7 @@ export interface Client {
    * client each holds the map by `const end = map.subscribe(() => {})`, and calls `end(); client.release(map.name)` in a `finally`.
    */
   release(name: string): boolean;
-  /** Saves what is in memory, closes the socket, settles every pending write as `CLOSED`. */
+  /** Saves what is in memory, closes the socket, settles every pending write as `CLOSED`. A store that fails is told by `connection.error`. */
   close(): Promise<void>;
   /**
    * Closes, and deletes all that this browser has kept for this `url` and `name`, as when a person logs out. The clients of other tabs

@@ -94,7 +94,7 @@ const SCHEMAS: Schemas = {
       rejections: list(rejection),
       serverMs: time,
       overruled: optional(runs),
-      reached: optional(runs),
+      reached: optional(runs), // told by its place: not to be written without the one before
     },
   ],
   SNAPSHOT: [
