@@ -30,6 +30,8 @@ export interface PendingOp extends Omit<NewOp, 'cell' | 'stamp'> {
   /** It was sent while the object that it updates was still on its way. */
   mayBeEarly?: boolean;
   attempts: number;
+  /** Those with which it began its last wait. */
+  waitsWith?: readonly PendingOp[];
   /** The server has it at the level wanted, and no slice that is stored. */
   isDone?: boolean;
   readonly isAdopted: boolean;

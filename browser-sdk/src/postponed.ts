@@ -61,13 +61,15 @@ export class Postponed {
     let attempt = 0;
     for (const op of ops) {
       this.#outbox.hold(op, state);
+      op.waitsWith = ops;
       attempt = Math.max(attempt, op.attempts++);
     }
     const timer = setTimeout(
       () => {
         this.#timers.delete(timer);
-        // One may have been stamped again, and sent, since.
-        for (const op of ops) if (op.state === state) this.#outbox.ready(op);
+        // One may have been sent since, or wait anew: if both waits counted, each would go on to have it sent again.
+        for (const op of ops)
+          if (op.state === state && op.waitsWith === ops) this.#outbox.ready(op);
         this.#flush();
       },
       ms(attempt, Math.random()),

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Bench, NOW, settle, tagsOf } from '../test/support/sender-bench.ts';
 import type { Cell } from './cell.ts';
 import { encodeCanonical } from './cell-writer.ts';
+import { counterCell } from './counter-cell.ts';
 import { setDelta, touchDelta, updateDelta } from './delta.ts';
 import { FOREVER } from './life.ts';
 import { DEFAULT_LIMITS } from './limits.ts';
@@ -193,6 +194,27 @@ describe('an operation that was taken below the level wanted', () => {
     expect([bench.sender.outbox.size, bench.settled]).toEqual([0, [1, 2]]);
     await vi.advanceTimersByTimeAsync(60_000);
     expect(bench.frames).toBe(6);
+  });
+
+  /** Each addition contains those before it, which are taken with it. */
+  it('waits for its last acknowledgement only, also where that is of a later addition', async () => {
+    const bench = new Bench(new MemoryStore());
+    await bench.live(NOW, 3, 3);
+    const stamp = bench.clock.next();
+    const adds = 50;
+    let sent = 0;
+    for (let tick = 1; tick <= 1_200; tick++) {
+      if (tick <= adds) {
+        const cell = counterCell(null, [{ stamp, plus: tick, minus: 0 }]);
+        bench.sender.submit({ id: bench.sender.nextId(), map: 'm', key: 'n', cell, stamp, by: 1 });
+      }
+      await vi.advanceTimersByTimeAsync(50);
+      sent += bench.sent.length;
+      bench.accept(2);
+    }
+    // Once at first, and every 8 s of this minute.
+    expect(sent).toBeGreaterThan(5 * adds);
+    expect(sent).toBeLessThan(10 * adds);
   });
 
   it('keeps none back that came with it and has that level', async () => {

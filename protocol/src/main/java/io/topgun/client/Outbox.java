@@ -49,7 +49,7 @@ final class Outbox {
     private int inFlight;
     private long nextId;
 
-    /** Some that are unsent again from a time on, if they are still in the state in which they began to wait. */
+    /** Some that are unsent again from a time on, if they are still in the state in which they began to wait, and do not wait anew. */
     private record Waiting(long untilMs, State state, List<PendingOp> ops) {}
 
     Collection<PendingOp> all() {
@@ -158,6 +158,7 @@ final class Outbox {
     /** The same, but at the latest at a time they are released. */
     void hold(List<PendingOp> some, State reason, long untilMs) {
         hold(some, reason);
+        some.forEach(op -> op.waitsUntilMs = untilMs);
         waiting.add(new Waiting(untilMs, reason, List.copyOf(some)));
     }
 
@@ -173,7 +174,9 @@ final class Outbox {
     void wake(long nowMs) {
         while (!waiting.isEmpty() && waiting.peek().untilMs <= nowMs) {
             Waiting due = waiting.remove();
-            due.ops.stream().filter(op -> op.state == due.state).forEach(this::release);
+            due.ops.stream()
+                    .filter(op -> op.state == due.state && op.waitsUntilMs == due.untilMs)
+                    .forEach(this::release);
         }
     }
 

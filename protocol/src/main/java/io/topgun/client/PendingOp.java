@@ -60,6 +60,8 @@ final class PendingOp implements Replica.Delta {
     State state = State.UNSENT;
     Taken taken = Taken.NO;
     int attempts;
+    /** When its last wait ends. */
+    long waitsUntilMs;
     /** It was sent while the object that it updates was still on its way. */
     boolean mayBeEarly;
     /** A server has it, and a write of somebody else that outdoes all or some of it. */

@@ -75,6 +75,22 @@ class WaitingWritesTest {
         assertEquals(List.of(ops.getFirst()), nextOps());
     }
 
+    /** Else each connection would add a round of repeats to those that go on. */
+    @Test
+    void shouldSendAgainOnlyWhenTheLastWaitIsOver() {
+        goLive(Level.REPLICATED, Limits.defaults());
+        Op op = send("a");
+        accept(Level.PERSISTED, op);
+        sender.goOffline();
+        goLive(Level.REPLICATED, Limits.defaults());
+        assertEquals(List.of(op), nextOps());
+        sender.onAck(new Message.Ack(Level.PERSISTED, List.of(new Run(op.id(), 1)), List.of(), NOW_MS), 1_500);
+        sender.wake(2_000);
+        assertEquals(List.of(), nextOps());
+        sender.wake(5_500);
+        assertEquals(List.of(op), nextOps());
+    }
+
     /** A client that is being closed waits while there is more. */
     @Test
     void shouldHaveMoreToConfirmOfWhatIsTakenOnlyWhenTheServerCanDoBetter() {
