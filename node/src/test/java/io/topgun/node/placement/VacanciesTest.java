@@ -18,6 +18,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is to be started as nodes come and go. */
 class VacanciesTest extends SeenNodes {
+    /** A third node has copied it since, which is not noted while another partition is live nowhere. */
+    @Test
+    void shouldLeaveNoPartitionWithOneReplicaWhenTheLastWhoHadItGoesLateInTheWaitForAnother() {
+        restarted(1, 2);
+        live(2, 1);
+        live(3, 0);
+        empty(4);
+        missWhatOthersHave(2);
+        missWhatOthersHave(3);
+        missing();
+        nowMs = 2 * GRACE_MS;
+        nodes.remove(2);
+        assertEquals(Set.of(1), missing());
+    }
+
     @Test
     void shouldStartAsManyAsThereAreNodesForAndNoMoreThanWanted() {
         empty(1);
