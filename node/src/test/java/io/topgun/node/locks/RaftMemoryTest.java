@@ -139,7 +139,8 @@ class RaftMemoryTest extends RaftServers {
         acquire("a", "ada");
         LockMachine machine = server(1).machine();
         await().atMost(PATIENCE).until(() -> !machine.isNew());
-        stop();
+        stopWithSnapshot(1);
+        stop(2);
         remove(1, "current", "log_*"); // as behind a snapshot that it was sent
         Files.write(file(1, "current/raft-meta.conf"), new byte[0]);
         start(1);
@@ -150,7 +151,7 @@ class RaftMemoryTest extends RaftServers {
     void shouldNoteItsVotersAgainBeforeTheEntryThatTellsOfThemGoes() throws IOException {
         long fence = acquireAlone();
         Files.write(file(1, "current/raft-meta.conf"), new byte[0]);
-        stop(1);
+        stopWithSnapshot(1);
         remove(1, "current", "log_*");
         start(1);
         assertEquals(fence, acquire("a", "ada"));
@@ -185,7 +186,7 @@ class RaftMemoryTest extends RaftServers {
     @Test
     void shouldGoOnWhenItWasKilledWithItsSnapshotPutAsideForAnother() throws IOException {
         long fence = acquireAlone();
-        stop(1);
+        stopWithSnapshot(1);
         remove(1, "current", "log_*");
         Files.move(file(1, "sm"), file(1, "sm.tmp20261229-110000_000"));
         start(1);

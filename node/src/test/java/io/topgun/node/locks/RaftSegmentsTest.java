@@ -42,7 +42,7 @@ class RaftSegmentsTest extends RaftServers {
         voters = Set.of(1L);
         start(1);
         fences.add(acquire("lock" + fences.size(), "ada"));
-        stop(1);
+        stopWithSnapshot(1);
         try (DirectoryStream<Path> open = Files.newDirectoryStream(file(1, "current"), "log_inprogress_*")) {
             Path segment = open.iterator().next();
             return Files.copy(segment, disk(1).resolve(segment.getFileName()));

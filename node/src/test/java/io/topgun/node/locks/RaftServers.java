@@ -139,6 +139,14 @@ abstract class RaftServers {
         Objects.requireNonNull(running.remove(store)).close();
     }
 
+    /** Ratis takes one as it ends, but not if it is told to just after it has looked whether one is due. Gives its file. */
+    Path stopWithSnapshot(long store) throws IOException {
+        LockMachine machine = server(store).machine();
+        stop(store);
+        machine.takeSnapshot();
+        return machine.getLatestSnapshot().getFiles().getFirst().getPath();
+    }
+
     @AfterEach
     void end() throws IOException, InterruptedException {
         stop();

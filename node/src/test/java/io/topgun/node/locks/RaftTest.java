@@ -282,9 +282,7 @@ class RaftTest extends RaftServers {
         voters = Set.of(1L);
         startAll();
         acquire("a", "ada");
-        LockMachine machine = server(1).machine();
-        stop(1);
-        Path snapshot = machine.getLatestSnapshot().getFiles().getFirst().getPath();
+        Path snapshot = stopWithSnapshot(1);
         Files.writeString(snapshot, Files.readString(snapshot, ISO_8859_1).replace("ada", "adb"), ISO_8859_1);
 
         Exception refusal = assertThrows(Exception.class, () -> start(1));
@@ -300,9 +298,7 @@ class RaftTest extends RaftServers {
         stop(3);
         lead(1);
         askOften(leader());
-        LockMachine machine = server(1).machine();
-        stop(1);
-        Path snapshot = machine.getLatestSnapshot().getFiles().getFirst().getPath();
+        Path snapshot = stopWithSnapshot(1);
         for (Path file : List.of(snapshot, Path.of(snapshot + ".md5"))) {
             Files.copy(file, disk(3).resolve(disk(1).relativize(file)));
         }
