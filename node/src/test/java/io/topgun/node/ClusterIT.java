@@ -63,6 +63,14 @@ class ClusterIT {
         }
     }
 
+    /** And until no partition moves any more; while any is to, some begin each second. */
+    static void awaitSettled(int replicas, NodeProcess... nodes) {
+        awaitLive(replicas, nodes);
+        await().atMost(PATIENCE)
+                .during(Duration.ofSeconds(4))
+                .until(() -> nodes[0].get("/status").body().contains("have " + replicas + " live replicas."));
+    }
+
     @Test
     @Tag("slow")
     void shouldHaveThreeReplicasOfEverythingAgainWhenAKilledNodeIsBack() throws Exception {
@@ -243,11 +251,7 @@ class ClusterIT {
         try (NodeProcess first = start("1", two);
                 NodeProcess second = join("2", first, two);
                 NodeProcess third = join("3", first, two)) {
-            awaitLive(2, first, second, third);
-            // While a partition moves, one node alone has all of it; some more move each second.
-            await().atMost(PATIENCE)
-                    .during(Duration.ofSeconds(4))
-                    .until(() -> first.get("/status").body().contains("have 2 live replicas."));
+            awaitSettled(2, first, second, third); // while a partition moves, one node alone has all of it
             try (SteadyWriter writer = new SteadyWriter(third.sync(), "steady", 1, 256)) {
                 first.halt(true);
                 second.halt(true);
