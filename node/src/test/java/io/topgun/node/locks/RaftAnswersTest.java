@@ -1,6 +1,5 @@
 package io.topgun.node.locks;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -46,7 +45,7 @@ class RaftAnswersTest extends RaftServers {
     }
 
     private void awaitEnd(long store) {
-        await().atMost(PATIENCE).until(() -> division(store).getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
+        patiently().until(() -> division(store).getInfo().getLifeCycleState() == LifeCycle.State.CLOSED);
     }
 
     @Test
@@ -62,7 +61,7 @@ class RaftAnswersTest extends RaftServers {
             }
             return there.answer(kind, request);
         };
-        await().atMost(PATIENCE).until(() -> !server(1).change(Set.of(1L, 2L)) && deaf.contains(2L));
+        patiently().until(() -> !server(1).change(Set.of(1L, 2L)) && deaf.contains(2L));
         stop();
         way = Raft::answer;
         deaf.clear();
@@ -107,14 +106,14 @@ class RaftAnswersTest extends RaftServers {
         startAll();
         stop(3);
         acquire("a", "ada");
-        await().atMost(PATIENCE).until(() -> leader().change(Set.of(1L, 2L)));
+        patiently().until(() -> leader().change(Set.of(1L, 2L)));
         start(3);
         awaitEnd(3);
         assertThrows(IOException.class, () -> server(3).answer(RaftPost.Kind.VOTE, new byte[0]));
         assertFalse(server(3).isToBeginAgain());
 
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-            Future<?> change = thread.submit(() -> await().atMost(PATIENCE).until(() -> leader().change(voters)));
+            Future<?> change = thread.submit(() -> patiently().until(() -> leader().change(voters)));
             reviveUntil(change::isDone);
             change.get();
         }
@@ -130,7 +129,7 @@ class RaftAnswersTest extends RaftServers {
         };
         mute.addAll(Set.of(2L, 3L));
         startAll();
-        await().atMost(PATIENCE).until(() -> division(1).getRaftLog().getFlushIndex() >= 0);
+        patiently().until(() -> division(1).getRaftLog().getFlushIndex() >= 0);
         stop(1);
         way = Raft::answer;
         mute.clear();
@@ -138,7 +137,7 @@ class RaftAnswersTest extends RaftServers {
 
         start(1);
 
-        await().atMost(PATIENCE).until(() -> !server(1).machine().isNew());
+        patiently().until(() -> !server(1).machine().isNew());
         lead(1);
         assertEquals(fence, acquire("a", "ada"));
     }
@@ -227,7 +226,7 @@ class RaftAnswersTest extends RaftServers {
         stands.get(30, TimeUnit.SECONDS);
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<byte[]> appended = thread.submit(append);
-            await().atMost(PATIENCE)
+            patiently()
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> division(1).getInfo().getCurrentTerm() == 1);
             T answer = question.call();
@@ -244,7 +243,7 @@ class RaftAnswersTest extends RaftServers {
         startAll();
         stop(3);
         start(4);
-        await().atMost(PATIENCE).until(() -> leader().change(more));
+        patiently().until(() -> leader().change(more));
         lead(4);
         askOften(leader());
         lead(1);
@@ -290,7 +289,7 @@ class RaftAnswersTest extends RaftServers {
         };
         start(store);
         server(store).answer(RaftPost.Kind.SNAPSHOT, snapshot.get(30, TimeUnit.SECONDS));
-        await().atMost(PATIENCE).until(() -> !server(store).machine().isNew());
+        patiently().until(() -> !server(store).machine().isNew());
         server(store).answer(RaftPost.Kind.SNAPSHOT, snapshot.get());
         stop(store);
     }

@@ -1,6 +1,5 @@
 package io.topgun.node.locks;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -94,7 +93,7 @@ class RaftMemoryTest extends RaftServers {
         };
         start(1);
         start(2);
-        await().atMost(PATIENCE).until(() -> stoodIn.get() > 0);
+        patiently().until(() -> stoodIn.get() > 0);
         stop(2);
         startAgainWithMeta("term=0\nvotedFor=\n");
         assertFalse(votesFor(3, stoodIn.get()));
@@ -134,11 +133,11 @@ class RaftMemoryTest extends RaftServers {
         voters = Set.of(1L);
         start(1);
         start(2);
-        await().atMost(PATIENCE).until(() -> leader().change(Set.of(1L, 2L)));
+        patiently().until(() -> leader().change(Set.of(1L, 2L)));
         lead(1);
         acquire("a", "ada");
         LockMachine machine = server(1).machine();
-        await().atMost(PATIENCE).until(() -> !machine.isNew());
+        patiently().until(() -> !machine.isNew());
         stopWithSnapshot(1);
         stop(2);
         remove(1, "current", "log_*"); // as behind a snapshot that it was sent
@@ -163,7 +162,7 @@ class RaftMemoryTest extends RaftServers {
         startAll();
         stop(3);
         start(4);
-        await().atMost(PATIENCE).until(() -> leader().change(Set.of(1L, 2L, 3L, 4L)));
+        patiently().until(() -> leader().change(Set.of(1L, 2L, 3L, 4L)));
         lead(storeOf(leader()) == 1 ? 2 : 1); // another leader begins another file of the log, and old files go
         askOften(leader());
         Files.createFile(file(3, "tmp")); // where the snapshot would be put together
@@ -177,7 +176,7 @@ class RaftMemoryTest extends RaftServers {
             }
         };
         start(3);
-        await().atMost(PATIENCE).until(() -> deaf.contains(3L));
+        patiently().until(() -> deaf.contains(3L));
         stop(3);
         start(3);
         assertEquals(Set.of(1L, 2L, 3L, 4L), server(3).voters());

@@ -1,7 +1,6 @@
 package io.topgun.node.locks;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -221,12 +220,12 @@ class RaftSegmentsTest extends RaftServers {
         deaf.add(store);
         long unheardFrom = log.getNextIndex();
         var unused = former.submit(new LockRequest.Acquire("b", "unheard", 300_000, false));
-        await().atMost(PATIENCE).until(() -> log.getFlushIndex() >= unheardFrom && !leads(former));
+        patiently().until(() -> log.getFlushIndex() >= unheardFrom && !leads(former));
         acquire("b", "bob");
 
         List<Path> synced = FileEvents.synced(disk(store), () -> {
             deaf.clear();
-            await().atMost(PATIENCE).until(() -> log.getLastCommittedIndex() >= unheardFrom);
+            patiently().until(() -> log.getLastCommittedIndex() >= unheardFrom);
         });
 
         Path names = file(store, "current");

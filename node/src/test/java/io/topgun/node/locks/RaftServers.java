@@ -27,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,11 @@ abstract class RaftServers {
     @FunctionalInterface
     interface Way {
         byte[] ask(Raft there, RaftPost.Kind kind, byte[] request) throws IOException;
+    }
+
+    /** Whatever other threads throw meanwhile, as those of Ratis may when their server is closed under them. */
+    static ConditionFactory patiently() {
+        return await().atMost(PATIENCE).dontCatchUncaughtExceptions();
     }
 
     Path disk(long store) {
@@ -161,9 +167,7 @@ abstract class RaftServers {
     }
 
     Raft leader() {
-        return await().atMost(PATIENCE)
-                .until(this::leaderNow, Optional::isPresent)
-                .orElseThrow();
+        return patiently().until(this::leaderNow, Optional::isPresent).orElseThrow();
     }
 
     Optional<Raft> leaderNow() {
@@ -180,7 +184,7 @@ abstract class RaftServers {
 
     /** Until it is decided, as a node asks: one slow sync has a leader with a bare majority step down. */
     LockAnswer ask(LockRequest request) {
-        return await().atMost(PATIENCE)
+        return patiently()
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .until(() -> askOnce(leader(), request), RaftServers::isDecided);
@@ -207,7 +211,7 @@ abstract class RaftServers {
 
     /** Meanwhile those begin again who are to, as a seat has it done. */
     void reviveUntil(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).dontCatchUncaughtExceptions().until(() -> {
+        patiently().until(() -> {
             for (long store : Set.copyOf(running.keySet())) {
                 if (server(store).isToBeginAgain()) {
                     stop(store);
@@ -219,7 +223,7 @@ abstract class RaftServers {
     }
 
     void lead(long store) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        patiently().ignoreExceptions().until(() -> {
             if (!server(store).isAlive()) {
                 stop(store);
                 start(store); // as the leader has it done

@@ -1,7 +1,6 @@
 package io.topgun.node.locks;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -54,11 +53,12 @@ class RaftTest extends RaftServers {
         stop(behind);
         long fence = acquire("a", "ada");
         stop(behind % 3 + 1);
-        await().until(() -> !leads(leader));
+        patiently().until(() -> !leads(leader));
 
         start(behind);
 
-        await().atMost(Duration.ofSeconds(8)).until(() -> leads(leader));
+        // The other one can lead only once it has learned from this one.
+        patiently().atMost(Duration.ofSeconds(8)).until(this::leaderNow, Optional::isPresent);
         assertEquals(fence, acquire("a", "ada"));
     }
 
@@ -69,10 +69,10 @@ class RaftTest extends RaftServers {
         startAll();
         Files.createSymbolicLink(file(1, "current/log_inprogress_0"), Path.of("nowhere/log"));
         mute.remove(1L);
-        await().atMost(PATIENCE).until(() -> server(1).machine().hasLogFailed());
+        patiently().until(() -> server(1).machine().hasLogFailed());
         mute.clear();
 
-        await().atMost(PATIENCE).until(() -> {
+        patiently().until(() -> {
             if (server(1).hindrance().isPresent()) {
                 server(1).stepDown();
             }
@@ -111,8 +111,18 @@ class RaftTest extends RaftServers {
             assertInstanceOf(
                     LockAnswer.Taken.class, ask(new LockRequest.Acquire("lock " + store, "bob", 30_000, false)));
         }
-        passedNanos.addAndGet(TimeUnit.SECONDS.toNanos(30));
-        assertInstanceOf(LockAnswer.Held.class, ask(new LockRequest.Acquire("lock 2", "bob", 30_000, false)));
+        long term;
+        LockAnswer answer;
+        do { // another leader does not count what has passed before its term
+            term = term();
+            passedNanos.addAndGet(TimeUnit.SECONDS.toNanos(30));
+            answer = ask(new LockRequest.Acquire("lock 2", "bob", 30_000, false));
+        } while (term() != term);
+        assertInstanceOf(LockAnswer.Held.class, answer);
+    }
+
+    private long term() throws IOException {
+        return division(storeOf(leader())).getInfo().getCurrentTerm();
     }
 
     /** Elected before Ratis looks at the request, it would end leases by all the time in which nothing was asked. */
@@ -151,9 +161,9 @@ class RaftTest extends RaftServers {
         lead(3 - storeOf(leader())); // another leader begins another file of the log, and old files go
         askOften(leader());
         long before = unheard.get();
-        await().during(Duration.ofSeconds(1)).until(() -> unheard.get() - before < 20);
+        patiently().during(Duration.ofSeconds(1)).until(() -> unheard.get() - before < 20);
         start(3);
-        await().atMost(Duration.ofSeconds(30)).until(() -> !server(3).machine().isNew());
+        patiently().until(() -> !server(3).machine().isNew());
         stop(1); // of the two that are left both have to agree
 
         assertEquals(fence, acquire("a", "ada"));
@@ -199,7 +209,7 @@ class RaftTest extends RaftServers {
     }
 
     private Raft leaderBut(Raft former) {
-        return await().atMost(Duration.ofSeconds(30))
+        return patiently()
                 .until(
                         () -> running.values().stream()
                                 .filter(raft -> raft != former && leads(raft))
@@ -226,15 +236,24 @@ class RaftTest extends RaftServers {
         LockRequest request = new LockRequest.Acquire("b", "bob", 300_000, false);
         assertInstanceOf(
                 LockAnswer.Held.class,
-                await().atMost(PATIENCE).until(() -> askOnce(leaderBut(alone), request), RaftServers::isDecided));
+                patiently().until(() -> askOnce(leaderBut(alone), request), RaftServers::isDecided));
         askOften(leaderBut(alone));
         mute.clear();
         deaf.clear();
+        askUntilItEnds(alone);
 
         lead(first);
         start(away);
         lead(away);
         assertInstanceOf(LockAnswer.Held.class, ask(request));
+    }
+
+    /** It does so at the first entry behind the snapshot, which may have been taken at the very end of the log. */
+    private void askUntilItEnds(Raft former) {
+        patiently().until(() -> {
+            var unused = leaderBut(former).submit(new LockRequest.Release("b", "nobody"));
+            return former.isToBeginAgain();
+        });
     }
 
     /** Ratis takes the voters from all files of the log, also from those that it then drops for a snapshot. */
@@ -251,7 +270,8 @@ class RaftTest extends RaftServers {
             var unused = alone.submit(new LockRequest.Acquire("b", "ada", 300_000, false));
             if (i == 10) {
                 Thread.ofPlatform().start(() -> assertDoesNotThrow(() -> alone.change(Set.of(first, first % 3 + 1))));
-                await().pollInterval(Duration.ofMillis(1))
+                patiently()
+                        .pollInterval(Duration.ofMillis(1))
                         .until(() -> alone.voters().size() == 2);
             }
         }
@@ -261,7 +281,7 @@ class RaftTest extends RaftServers {
                 kind, there.equals(alone) && kind == RaftPost.Kind.APPEND ? withoutCommit(request) : request);
         mute.clear();
         deaf.clear();
-        await().atMost(PATIENCE).until(alone::isToBeginAgain);
+        askUntilItEnds(alone);
         stop(first);
         deaf.add(first);
 
@@ -345,9 +365,11 @@ class RaftTest extends RaftServers {
                         .join();
             }
         });
-        boolean isDone = change.call();
-        isOver.set(true);
-        asking.join();
-        return isDone;
+        try {
+            return change.call();
+        } finally {
+            isOver.set(true);
+            asking.join();
+        }
     }
 }

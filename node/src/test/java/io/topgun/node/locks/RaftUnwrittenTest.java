@@ -1,6 +1,5 @@
 package io.topgun.node.locks;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,7 +41,7 @@ class RaftUnwrittenTest extends RaftServers {
         Files.createSymbolicLink(file(1, "current/log_inprogress_5"), Path.of("nowhere/log"));
         mute.add(3L);
         start(3);
-        await().atMost(PATIENCE).until(() -> server(1).machine().hasLogFailed());
+        patiently().until(() -> server(1).machine().hasLogFailed());
         stop(3);
 
         assertThrows(IOException.class, () -> append(1, 1_000));
@@ -80,8 +79,8 @@ class RaftUnwrittenTest extends RaftServers {
 
         assertThrows(IOException.class, () -> server(1).answer(RaftPost.Kind.APPEND, heartbeat));
 
-        await().during(Duration.ofMillis(300))
-                .atMost(Duration.ofSeconds(5))
+        patiently()
+                .during(Duration.ofMillis(300))
                 .until(() -> division(1).getRaftLog().getLastCommittedIndex() < 1);
     }
 
@@ -103,12 +102,12 @@ class RaftUnwrittenTest extends RaftServers {
         start(1);
         FutureTask<AppendResult> answer = new FutureTask<>(() -> append(terms));
         Thread.ofPlatform().daemon().start(answer);
-        await().atMost(PATIENCE)
+        patiently()
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> division(1).getRaftLog().getNextIndex() == terms.length);
 
         stop(1);
 
-        await().atMost(PATIENCE).until(answer::isDone);
+        patiently().until(answer::isDone);
     }
 }
