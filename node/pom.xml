@@ -128,6 +128,10 @@
         <configuration>
           <forkCount>${test.forks.many}</forkCount>
           <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables>
+            <!-- How long a probe waits for a message. On two cores the default of 3 s is one pause. -->
+            <pekko.actor.testkit.typed.single-expect-default>30s</pekko.actor.testkit.typed.single-expect-default>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -62,6 +62,7 @@ class IslandsTest {
         return start(number, 0);
     }
 
+    /** Not node 1 for a port that was given up: at that address any other test may have taken it. */
     private ActorSystem<Object> start(int number, int port) {
         return start("topgun", number, port);
     }
@@ -177,9 +178,9 @@ class IslandsTest {
     /** Of its old run remoting has broken off with it, and its disk, which could tell it of the others, is lost. */
     @Test
     void shouldFindANodeThatTheOthersWentOnWithoutAndThatKnowsNobody() {
-        ActorSystem<Object> first = start(2);
-        ActorSystem<Object> second = start(3);
-        ActorSystem<Object> lost = start(1);
+        ActorSystem<Object> first = start(12);
+        ActorSystem<Object> second = start(13);
+        ActorSystem<Object> lost = start(11);
         Directory directory = join(first, first, Set.of());
         join(second, first, Set.of());
         join(lost, first, Set.of());
@@ -189,7 +190,7 @@ class IslandsTest {
                 .manager()
                 .tell(new Down(Cluster.get(lost).selfMember().address()));
         awaitEnd(lost);
-        ActorSystem<Object> wiped = start(1, port);
+        ActorSystem<Object> wiped = start(11, port);
         join(wiped, wiped, Set.of());
         awaitEnd(wiped);
         assertEquals(Set.of(address(first), address(second)), greater);
@@ -199,9 +200,9 @@ class IslandsTest {
     @Test
     void shouldCallANodeThatHasLostItsDiskBeforeItBeginsACluster(@TempDir Path disk) {
         String slow = "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1 minute";
-        ActorSystem<Object> first = system(2, 0, slow);
-        ActorSystem<Object> second = system(3, 0, slow);
-        ActorSystem<Object> lost = system(1, 0, "pekko.coordinated-shutdown.run-by-actor-system-terminate = off");
+        ActorSystem<Object> first = system(12, 0, slow);
+        ActorSystem<Object> second = system(13, 0, slow);
+        ActorSystem<Object> lost = system(11, 0, "pekko.coordinated-shutdown.run-by-actor-system-terminate = off");
         systems.addAll(List.of(first, second, lost));
         Directory directory = join(first, first, Set.of());
         join(second, first, Set.of());
@@ -210,7 +211,7 @@ class IslandsTest {
         int port = Cluster.get(lost).selfMember().address().getPort().orElseThrow();
         lost.terminate();
         awaitEnd(lost);
-        ActorSystem<Object> wiped = start(1, port);
+        ActorSystem<Object> wiped = start(11, port);
         Joining.start(wiped, List.of(), new Seeds(disk.resolve("members")), true, asked -> {});
         await().atMost(PATIENCE)
                 .until(() -> Cluster.get(wiped).selfMember().status().equals(MemberStatus.up()));
@@ -220,8 +221,8 @@ class IslandsTest {
     /** A machine that has lost its power closes none, and what is sent on them TCP tries again only after up to two minutes. */
     @Test
     void shouldKeepNoConnectionToANodeThatTheOthersWentOnWithout() throws IOException {
-        ActorSystem<Object> first = start(2);
-        ActorSystem<Object> lost = start(1);
+        ActorSystem<Object> first = start(12);
+        ActorSystem<Object> lost = start(11);
         Directory directory = join(first, first, Set.of());
         join(lost, first, Set.of());
         await().atMost(PATIENCE).until(() -> directory.view().nodes().size() == 2);

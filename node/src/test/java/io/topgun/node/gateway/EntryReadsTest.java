@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Nodes of which each has a replica in some state, and perhaps the last value of an entry. */
 class EntryReadsTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Entry OLD = entry(1);
     private static final Entry LAST = entry(2);
 
@@ -92,10 +94,16 @@ class EntryReadsTest {
     }
 
     private static Optional<List<Entry>> read(Node... nodes) throws Exception {
-        return read(true, nodes);
+        return read(PATIENCE, true, nodes);
     }
 
-    private static Optional<List<Entry>> read(boolean isComplete, Node... nodes) throws Exception {
+    /** Briefly waited for only where one is silent: a node that is late must not pass for the reason. */
+    private static void assertUnknown(Node... nodes) throws Exception {
+        boolean isOneSilent = Stream.of(nodes).anyMatch(node -> node.has().isEmpty());
+        assertEquals(Optional.empty(), read(isOneSilent ? Duration.ofMillis(100) : PATIENCE, true, nodes));
+    }
+
+    private static Optional<List<Entry>> read(Duration patience, boolean isComplete, Node... nodes) throws Exception {
         List<NodeInfo> before = new ArrayList<>();
         List<NodeInfo> infos = new ArrayList<>();
         for (int i = 0; i < nodes.length; i++) {
@@ -145,11 +153,7 @@ class EntryReadsTest {
         Directory directory =
                 new GivenDirectory(() -> new ClusterView(infos.getFirst().id(), views.next(), isComplete));
         return new EntryReads(
-                        directory,
-                        peers,
-                        new Answers(KIT.system(), "a" + answers++, READ_BEFORE),
-                        Duration.ofMillis(100),
-                        () -> 1)
+                        directory, peers, new Answers(KIT.system(), "a" + answers++, READ_BEFORE), patience, () -> 1)
                 .read("m", "k")
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
@@ -185,9 +189,9 @@ class EntryReadsTest {
     /** Of the two that had the last write one may be gone, and the other is the one that does not answer. */
     @Test
     void shouldNotKnowWhenOneOfThemDoesNotAnswer() throws Exception {
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.silent(ReplicaState.LIVE)));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.silent(ReplicaState.RETURNING)));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.gone()));
+        assertUnknown(Node.live(OLD), Node.silent(ReplicaState.LIVE));
+        assertUnknown(Node.live(OLD), Node.live(OLD), Node.silent(ReplicaState.RETURNING));
+        assertUnknown(Node.live(OLD), Node.live(OLD), Node.gone());
     }
 
     @Test
@@ -195,11 +199,11 @@ class EntryReadsTest {
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.hanging(), Node.live(LAST)));
         Node failed = new Node(ReplicaState.STORED, true, Optional.empty(), NodeInfo.HANGS);
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), failed, Node.live(LAST)));
-        assertEquals(Optional.empty(), read(Node.live(OLD), failed));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging()));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.live(OLD), Node.lost()));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.hanging(), Node.returning(OLD)));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.hanging(), Node.hanging()));
+        assertUnknown(Node.live(OLD), failed);
+        assertUnknown(Node.live(OLD), Node.hanging());
+        assertUnknown(Node.live(OLD), Node.hanging(), Node.live(OLD), Node.lost());
+        assertUnknown(Node.live(OLD), Node.hanging(), Node.returning(OLD));
+        assertUnknown(Node.live(OLD), Node.live(OLD), Node.hanging(), Node.hanging());
     }
 
     @Test
@@ -207,9 +211,9 @@ class EntryReadsTest {
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), Node.unreadable(), Node.live(LAST)));
         Node readable = new Node(ReplicaState.RETURNING, true, Optional.of(LAST), FAILED);
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(OLD), readable, Node.live(OLD)));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable()));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.lost()));
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.hanging()));
+        assertUnknown(Node.live(OLD), Node.unreadable());
+        assertUnknown(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.lost());
+        assertUnknown(Node.live(OLD), Node.unreadable(), Node.live(OLD), Node.hanging());
     }
 
     @Test
@@ -222,29 +226,29 @@ class EntryReadsTest {
     @Test
     void shouldNotDoWithoutANodeWhoseLinksAreNarrow() throws Exception {
         Node congested = new Node(ReplicaState.LIVE, true, Optional.empty(), NodeInfo.CONGESTED);
-        assertEquals(Optional.empty(), read(Node.live(OLD), congested, Node.live(OLD)));
+        assertUnknown(Node.live(OLD), congested, Node.live(OLD));
     }
 
     /** It may have been away for so long that the others have forgotten its removal. */
     @Test
     void shouldNotKnowWhatIsOldAndOnlyAReplicaHasThatIsNotLive() throws Exception {
         Node without = Node.live(new Entry("m", "another", OLD.cell()));
-        assertEquals(Optional.empty(), read(without, Node.returning(OLD)));
+        assertUnknown(without, Node.returning(OLD));
         assertEquals(Optional.of(List.of(OLD)), read(without, Node.returning(OLD), Node.live(OLD)));
         assertEquals(Optional.of(List.of(LAST)), read(without, Node.returning(LAST)));
         Entry removed = new Entry("m", "k", ValueCell.remove(Stamp.of(1, 0, "w")));
         assertEquals(Optional.of(List.of(removed)), read(without, Node.returning(removed)));
         Cell since = FieldsCell.set(Stamp.of(2, 0, "w"), Life.FOREVER, new String[] {"f"}, new byte[] {1});
-        assertEquals(Optional.empty(), read(Node.live(new Entry("m", "k", since)), Node.returning(removed)));
+        assertUnknown(Node.live(new Entry("m", "k", since)), Node.returning(removed));
     }
 
     /** All were stopped, say, and the others are not back yet. */
     @Test
     void shouldNotKnowWhileOthersMayHaveMore() throws Exception {
-        assertEquals(Optional.empty(), read(Node.live(OLD), Node.live(OLD), Node.silent(ReplicaState.STORED)));
-        assertEquals(Optional.empty(), read(Node.silent(ReplicaState.STORED)));
-        assertEquals(Optional.empty(), read(false, Node.live(OLD)));
-        assertEquals(Optional.empty(), read(new Node(ReplicaState.NEW, true, Optional.of(OLD))));
+        assertUnknown(Node.live(OLD), Node.live(OLD), Node.silent(ReplicaState.STORED));
+        assertUnknown(Node.silent(ReplicaState.STORED));
+        assertEquals(Optional.empty(), read(PATIENCE, false, Node.live(OLD)));
+        assertUnknown(new Node(ReplicaState.NEW, true, Optional.of(OLD)));
         assertEquals(Optional.of(List.of(LAST)), read(Node.live(LAST), Node.silent(ReplicaState.HANDED_OVER)));
     }
 }
