@@ -369,7 +369,7 @@ public final class Vacancies implements Demand {
             kept += keeps(node, partition) ? 1 : 0;
         }
         // Never more than wanted: of too many a live one would be taken away again.
-        int urgent = Math.min(URGENT + (has.isLive ? has.stuck : 0) + Math.min(has.behind, has.better), wanted);
+        int urgent = Math.min(URGENT + (has.isLive ? has.stuck : 0) + (has.better > 0 ? has.behind : 0), wanted);
         int missing = Math.max(wanted - kept, urgent) - has.running;
         // One more than wanted, for as long as it takes: what is acknowledged may be on that disk only.
         // New ones wait for every disk, so more while there are no others, and none is live on a node that leaves.

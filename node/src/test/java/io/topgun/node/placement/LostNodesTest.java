@@ -370,7 +370,7 @@ class LostNodesTest extends SeenNodes {
 
     @Test
     void shouldBeginFromBackupsOnlyWithAllNodesHoweverLateAndThenGoOnWithFewer() {
-        vacancies = vacancies(Map.of(), 3);
+        vacancies = vacancies(Map.of(), 3, 3);
         empty(1);
         node(2, 2, false, ReplicaState.HANDED_OVER, -1);
         nowMs = 2 * RECOVERY_MS;
@@ -385,7 +385,7 @@ class LostNodesTest extends SeenNodes {
 
     @Test
     void shouldNotWaitForTheInitialSizeWhenItKnowsWhoHadWhat() {
-        vacancies = vacancies(Map.of(address(1), all(ReplicaState.LIVE)), 3);
+        vacancies = vacancies(Map.of(address(1), all(ReplicaState.LIVE)), 3, 3);
         node(1, 2, false, ReplicaState.STORED, -1);
         assertEquals(Set.of(0), missing());
     }

@@ -38,10 +38,10 @@ abstract class SeenNodes {
     }
 
     static Vacancies vacancies(Map<String, Replicas> last) {
-        return vacancies(last, 1);
+        return vacancies(last, 1, 3);
     }
 
-    static Vacancies vacancies(Map<String, Replicas> last, int initialSize) {
+    static Vacancies vacancies(Map<String, Replicas> last, int initialSize, int replicas) {
         Duration grace = Duration.ofMillis(GRACE_MS);
         return new Vacancies(
                 new ClusterSettings(
@@ -51,7 +51,7 @@ abstract class SeenNodes {
                         List.of(),
                         grace,
                         initialSize,
-                        3,
+                        replicas,
                         grace,
                         Duration.ofMillis(RECOVERY_MS),
                         grace,

@@ -9,6 +9,7 @@ import io.topgun.node.cluster.NodeId;
 import io.topgun.node.cluster.NodeInfo;
 import io.topgun.node.cluster.ReplicaState;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -166,6 +167,21 @@ class VacanciesTest extends SeenNodes {
         assertEquals(Set.of(3), missing());
         trouble(4, fault);
         assertEquals(Set.of(), missing(), "a copy there would be no better");
+    }
+
+    /** The one that leaves waits for a second that keeps up. */
+    @Test
+    void shouldKeepNoPlaceWhereTwoOfTheThreeThatAreLeftLag() {
+        vacancies = vacancies(Map.of(), 1, 4);
+        for (int number = 1; number <= 4; number++) {
+            live(number, number - 1);
+        }
+        trouble(3, NodeInfo.HANGS);
+        trouble(4, NodeInfo.CONGESTED);
+        empty(5);
+        assertEquals(Set.of(), missing());
+        node(2, 1, true, ReplicaState.LIVE, 1);
+        assertEquals(Set.of(4), missing());
     }
 
     /** They copy from it and wait for no disk; one more would be asked for in each round, whatever the memory. */
