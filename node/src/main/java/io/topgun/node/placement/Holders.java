@@ -130,7 +130,9 @@ final class Holders {
                 }
             }
         });
-        return new Awaited(List.copyOf(nodes), waiting.cardinality(), leftMs.apply(waiting));
+        return waiting.isEmpty()
+                ? Awaited.NOBODY
+                : new Awaited(List.copyOf(nodes), waiting.cardinality(), leftMs.apply(waiting));
     }
 
     private boolean isBrought(int partition, ClusterView view) {

@@ -43,7 +43,7 @@ class LostNodesTest extends SeenNodes {
         assertEquals(awaited(RECOVERY_MS - GRACE_MS, 3, 4, 5), vacancies.awaited());
         node(3, 2, false, ReplicaState.STORED, -1);
         assertEquals(Set.of(0), missing());
-        assertEquals(Awaited.NOBODY.nodes(), vacancies.awaited().nodes(), "one will do");
+        assertEquals(Awaited.NOBODY, vacancies.awaited(), "one will do");
         nodes.remove(3);
         nowMs += RECOVERY_MS;
         assertEquals(Set.of(0, 1), missing(), "they are given up");
