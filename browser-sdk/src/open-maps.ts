@@ -169,7 +169,7 @@ export class OpenMaps {
       if (isTouch(op.cell) && replica.lift(op.key, op)) replica.addPending(op.key, op);
     replica.setStatus('local');
     const siblings = this.of(replica.map);
-    sender.strays.join(siblings); // they may have waited for this one, released or not
+    sender.strays.join(replica, siblings); // they may have waited for this one, released or not
     if (this.#replicas.get(replica.name) !== replica) return;
     for (const sibling of siblings) sibling.rebase(replica);
     subscriptions.add(replica);

@@ -65,7 +65,7 @@ it('what another tab keeps is not merged long after it was read: it may have bee
   const settled = vi.fn();
   const strays = new Strays(vi.fn(), settled);
   strays.add({ ...op(1), at: 0 }, [], 0, true);
-  strays.join([replica]);
+  strays.join(replica, [replica]);
   expect(replica.dirty).not.toContain(true);
   expect(settled).not.toHaveBeenCalled();
 });

@@ -1,9 +1,10 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { connect, live } from '../test/support/clients.ts';
+import { connect, live, peer } from '../test/support/clients.ts';
 import { until } from '../test/support/until.ts';
 import type { Client, LiveMap } from './api.ts';
 import { Deferred } from './deferred.ts';
 import { MemoryStore } from './memory-store.ts';
+import { partitionOf } from './partition.ts';
 
 const DAY = 86_400_000;
 
@@ -18,6 +19,14 @@ async function released(client: Client): Promise<LiveMap<number>> {
 async function keysIn(store: MemoryStore): Promise<string[]> {
   const [writer = ''] = await store.writers();
   return (await store.readOps(writer)).map(({ key }) => key);
+}
+
+/** They load once what this gives is resolved. */
+function holdSelections(storage: MemoryStore): Deferred<void> {
+  const [read, slow] = [storage.readMap.bind(storage), new Deferred<void>()];
+  storage.readMap = (name) =>
+    name === 'numbers' ? read(name) : slow.promise.then(() => read(name));
+  return slow;
 }
 
 describe('what the server has taken of a map that was let go of', () => {
@@ -45,9 +54,7 @@ describe('what the server has taken of a map that was let go of', () => {
     const client = await live(connect({ storage }));
     await (await released(client)).set('a', 1).server;
     client.connection.pause();
-    const [read, slow] = [storage.readMap.bind(storage), new Deferred()];
-    storage.readMap = (name) =>
-      name === 'numbers' ? read(name) : slow.promise.then(() => read(name));
+    const slow = holdSelections(storage);
     const numbers = client.getMap('numbers');
     const selection = client.getMap<{ a: number }>('numbers', { where: { a: 1 } });
     await numbers.loaded;
@@ -55,6 +62,22 @@ describe('what the server has taken of a map that was let go of', () => {
     await until('it is let go of', () => !client.release(selection.name));
     slow.resolve();
     await until('it is shown', () => numbers.get('a') === 1);
+  });
+
+  // A snapshot would not tell that it was removed and forgotten since.
+  it('is compared though a selection still loads when its map is subscribed', async () => {
+    const storage = new MemoryStore();
+    const client = await live(connect({ storage }));
+    await (await released(client)).set('a', 1).server;
+    const slow = holdSelections(storage);
+    const numbers = client.getMap('numbers');
+    client.getMap<{ a: number }>('numbers', { where: { a: 1 } });
+    await numbers.synced;
+    const kept = await keysIn(storage);
+    slow.resolve();
+    const nowhere = { storeId: '0000000000000000', seqs: [partitionOf('a'), 0] };
+    expect(peer.of('SUBSCRIBE')[1]?.positions).toMatchObject([nowhere]);
+    expect(kept).toEqual(['a']);
   });
 
   it.each([

@@ -52,13 +52,15 @@ export class Strays {
     else this.#keep(op, [nowMs + (isBorrowed ? BORROWED_MS : KEPT_MS), isBorrowed]);
   }
 
-  /** Merges them into the replicas of a map once all that are open are loaded, but where the server has told all that there is. */
-  join(replicas: readonly Replica[]): void {
-    if (!areLoaded(replicas)) return;
-    const [first] = replicas as [Replica];
-    for (const [op, [untilMs]] of this.#ops) if (first.nowMs() > untilMs) this.#giveUp(op);
-    const ops = [...this.#ops.keys()].filter((op) => op.map === first.map);
-    this.#join(ops, replicas);
+  /**
+   * Merges them into a replica that is loaded, before it is subscribed: only then is the server asked to compare what they bring. With the
+   * last of those that are open of its map they are merged into all, and go.
+   */
+  join(loaded: Replica, replicas: readonly Replica[]): void {
+    for (const [op, [untilMs]] of this.#ops) if (loaded.nowMs() > untilMs) this.#giveUp(op);
+    const ops = [...this.#ops.keys()].filter((op) => op.map === loaded.map);
+    if (areLoaded(replicas)) this.#join(ops, replicas);
+    else merge(ops, loaded);
   }
 
   #keep(op: PendingOp, term: Term): void {
@@ -72,23 +74,25 @@ export class Strays {
     if (!isBorrowed) this.#settled(op);
   }
 
-  /** Each entry once: that costs as much as lies over it. */
   #join(ops: readonly PendingOp[], replicas: readonly Replica[]): void {
-    for (const replica of replicas) {
-      const cells = new Map<string, Cell>();
-      for (const { key, cell } of ops) {
-        const before = cells.get(key);
-        const isBare = touchesNothing(before, cell) && touchesNothing(replica.cell(key), cell);
-        if (!isBare) cells.set(key, join(before, cell));
-      }
-      for (const [key, cell] of cells) {
-        if (!replica.slices[partitionOf(key)]?.isCaughtUp) replica.take(key, cell);
-      }
-    }
+    for (const replica of replicas) merge(ops, replica);
     for (const op of ops) {
       this.#ops.delete(op);
       this.#settled(op);
     }
+  }
+}
+
+/** Each entry once, as that costs as much as lies over it; none where the server has told all that there is. */
+function merge(ops: readonly PendingOp[], replica: Replica): void {
+  const cells = new Map<string, Cell>();
+  for (const { key, cell } of ops) {
+    const before = cells.get(key);
+    const isBare = touchesNothing(before, cell) && touchesNothing(replica.cell(key), cell);
+    if (!isBare) cells.set(key, join(before, cell));
+  }
+  for (const [key, cell] of cells) {
+    if (!replica.slices[partitionOf(key)]?.isCaughtUp) replica.take(key, cell);
   }
 }
 
