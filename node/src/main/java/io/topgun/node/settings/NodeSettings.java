@@ -232,8 +232,8 @@ public record NodeSettings(
 
     private static int connectionsMax(Config http) {
         int max = http.getInt("connections-max");
-        if (max < 1) {
-            throw new SettingsException("Invalid setting: topgun.http.connections-max is " + max + ", not 1 or more");
+        if (max < 100) { // the last hundredth is for probes
+            throw new SettingsException("Invalid setting: topgun.http.connections-max is " + max + ", not 100 or more");
         }
         return max;
     }

@@ -74,7 +74,7 @@ class NodeSettingsTest {
                 "topgun.http.port = many",
                 "topgun.http.port = 65536",
                 "topgun.http.port = -1",
-                "topgun.http.connections-max = 0",
+                "topgun.http.connections-max = 99",
                 "topgun.http.allowed-origins = [\"http://localhost:5173/\"]",
                 "topgun.http.allowed-origins = [\"*\"]",
                 "topgun.http.allowed-origins = [\"http://localhost:*\"]",
