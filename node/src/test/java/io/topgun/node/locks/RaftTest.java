@@ -221,6 +221,7 @@ class RaftTest extends RaftServers {
     /** The snapshot that it is sent ends among the entries that it alone has. */
     @Test
     void shouldNotPassOnWhatALeaderHadThatNobodyHeard() throws Exception {
+        electionMs = 1_000; // it has to lead for a while without the others
         voters = Set.of(1L, 2L, 3L, 4L, 5L);
         startAll();
         acquire("a", "ada");
