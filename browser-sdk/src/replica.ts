@@ -45,6 +45,8 @@ export class Replica {
   size = 0;
   /** Changes wait at the server. */
   lags = false;
+  /** Its SUBSCRIBE has gone on this connection, and is not refused. */
+  isAsked = false;
 
   readonly #onTouched: (replica: Replica) => void;
   readonly #pending: Map<string, Set<PendingDelta>> = new Map();

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { GridSlice } from '../test/support/grid-slice.ts';
 import { blockOf } from './block-codec.ts';
 import type { Cell } from './cell.ts';
@@ -67,6 +67,12 @@ function delta(key: string, seq: number): Message {
   return { type: 'DELTA', partition: PARTITION, ref: 0, seq, block };
 }
 
+/** As an earlier page knew the server to have it. */
+function addStray(key: string, cell: Cell): void {
+  const strays = new Strays(vi.fn(), vi.fn());
+  strays.add({ map: MAP, key, cell, at: 10 } as unknown as PendingOp, [replica], 50);
+}
+
 describe('a position', () => {
   it('is asked for with none where nothing is held', () => {
     subscriptions.add(replica);
@@ -101,23 +107,41 @@ describe('a position', () => {
     expect([group?.storeId, group?.seqs]).toEqual(['0000000000000000', [PARTITION, 0]]);
   });
 
+  it('that is asked from is not to vouch for what an earlier page knew the server to have', () => {
+    slice.position = { storeId: '00000000000000a1', incarnation: 1, seq: 5 };
+    subscriptions.add(replica);
+    goLive();
+    addStray(GONE, value(1, 10));
+    subscriptions.handle(snapshot(KEPT, false));
+    expect([replica.get(GONE), slice.position.seq]).toEqual([undefined, 7]);
+  });
+
+  it.each<[string, () => void]>([
+    ['the connection is gone', () => subscriptions.goOffline()],
+    [
+      'the map is refused',
+      () => subscriptions.handle({ type: 'ERROR', code: 'TOO_MANY', text: '', about: 1 }),
+    ],
+  ])('is given up for what an earlier page knew once %s', (_, end) => {
+    subscriptions.add(replica);
+    goLive();
+    end();
+    addStray(KEPT, value(1, 10));
+    expect(replica.get(KEPT)).toBe(1);
+  });
+
   it('is given up for what an earlier page knew the server to have, which may have lost it since', async () => {
-    const strays = new Strays(
-      () => {},
-      () => {},
-    );
-    const add = (key: string, cell: Cell): void =>
-      strays.add({ map: MAP, key, cell, at: 10 } as unknown as PendingOp, [replica], 50);
     replica.confirm(PARTITION, KEPT, value(2, 10));
     slice.position = { storeId: '00000000000000a1', incarnation: 1, seq: 7 };
-    add(KEPT, value(2, 10));
+    addStray(KEPT, value(2, 10));
     expect(slice.position?.seq).toBe(7);
-    add(GONE, value(1, 10));
+    addStray(GONE, value(1, 10));
     expect(replica.get(GONE)).toBe(1);
     subscriptions.add(replica);
     expect(goLive().positions?.[0]?.storeId).toBe('0000000000000000');
     const server = new GridSlice(MAP, PARTITION, [[KEPT, value(2, 10)]]);
     subscriptions.handle(server.digest(1, 0));
+    addStray(GONE, value(1, 10)); // again, as when a selection of the map has loaded only now
     subscriptions.handle(server.answer(await asked(), 9));
     // It is shown on for a while, as another replica may have it.
     expect(Array.from(slice.cells, ([key]) => key)).toEqual([KEPT]);

@@ -3,7 +3,6 @@ import { encodeCanonical } from './cell-writer.ts';
 import { deleteDelta } from './delta.ts';
 import { join, touchesNothing } from './join.ts';
 import type { PendingOp } from './outbox.ts';
-import { partitionOf } from './partition.ts';
 import type { Replica } from './replica.ts';
 
 /** Who comes so late is not asked any more: what was removed since may be forgotten. */
@@ -53,8 +52,8 @@ export class Strays {
   }
 
   /**
-   * Merges them into a replica that is loaded, before it is subscribed: only then is the server asked to compare what they bring. With the
-   * last of those that are open of its map they are merged into all, and go.
+   * Merges them into a replica that is loaded, before it is subscribed. With the last of those that are open of its map they are merged
+   * into all, and go.
    */
   join(loaded: Replica, replicas: readonly Replica[]): void {
     for (const [op, [untilMs]] of this.#ops) if (loaded.nowMs() > untilMs) this.#giveUp(op);
@@ -83,17 +82,19 @@ export class Strays {
   }
 }
 
-/** Each entry once, as that costs as much as lies over it; none where the server has told all that there is. */
+/**
+ * Each entry once, as that costs as much as lies over it. None once the server is asked: it brings them if it has them, and if they are
+ * removed and forgotten only a comparison tells, for which it is too late.
+ */
 function merge(ops: readonly PendingOp[], replica: Replica): void {
+  if (replica.isAsked) return;
   const cells = new Map<string, Cell>();
   for (const { key, cell } of ops) {
     const before = cells.get(key);
     const isBare = touchesNothing(before, cell) && touchesNothing(replica.cell(key), cell);
     if (!isBare) cells.set(key, join(before, cell));
   }
-  for (const [key, cell] of cells) {
-    if (!replica.slices[partitionOf(key)]?.isCaughtUp) replica.take(key, cell);
-  }
+  for (const [key, cell] of cells) replica.take(key, cell);
 }
 
 /**

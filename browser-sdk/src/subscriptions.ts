@@ -111,7 +111,7 @@ export class Subscriptions {
       repairs.clear();
       for (const slice of replica.slices) slice.isCaughtUp = slice.hasGoneBack = false;
       replica.setStatus('local', replica.error);
-      subscription.isSent = false;
+      subscription.isSent = replica.isAsked = false;
     }
   }
 
@@ -277,6 +277,7 @@ export class Subscriptions {
     }
     if (replica.error?.code !== message.code)
       warn(`${replica.name} is not served: ${message.code}: ${message.text}`);
+    replica.isAsked = false;
     replica.setStatus('local', new TopGunError(message.code, message.text));
   }
 
@@ -331,6 +332,7 @@ function subscribe(subscription: Subscription): Subscribe {
   const { subId, replica } = subscription;
   subscription.isSurplus = false;
   subscription.mayFit = false;
+  replica.isAsked = true;
   // What has left a selection may never have been so in this store, which no digest may tell.
   replica.slices.forEach(({ position }, partition) => {
     if (!position) replica.part?.prune(partition, Infinity);
