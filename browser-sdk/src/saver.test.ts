@@ -59,6 +59,17 @@ it('what another tab has confirmed is saved here before it leaves the outbox', (
   expect(settled).toHaveLength(1);
 });
 
+it('an acknowledged write is saved with a replica that is loaded, though another one is not', () => {
+  const loaded = new Replica('numbers', 'map', () => 0, vi.fn());
+  const loading = new Replica('numbers', 'map', () => 0, vi.fn());
+  loaded.setStatus('local');
+  loaded.isAsked = true; // it is not given the write again when the other one has loaded
+  const settled = vi.fn();
+  new Strays(vi.fn(), settled).taken(op(1), [loaded, loading], 0);
+  expect(loaded.dirty).toContain(true);
+  expect(settled).not.toHaveBeenCalled();
+});
+
 it('what another tab keeps is not merged long after it was read: it may have been written over', () => {
   const replica = new Replica('numbers', 'map', () => 60_001, vi.fn());
   replica.setStatus('local');

@@ -34,8 +34,8 @@ export class Strays {
 
   /** The server has an operation. The replicas are those that are open of its map. */
   taken(op: PendingOp, replicas: readonly Replica[], nowMs: number): void {
+    for (const replica of replicas) replica.keepTaken(op.key);
     if (areLoaded(replicas)) {
-      for (const replica of replicas) replica.keepTaken(op.key);
       this.#settled(op);
     } else {
       op.isDone = true;
